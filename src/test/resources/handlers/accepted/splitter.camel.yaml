@@ -6,7 +6,7 @@
           json: {}
       - setHeader:
           name: size
-          simple: "${body[id] > 10 ? 'large' : 'small'}"
+          simple: "${iif(${body[id]} > 10,large,small)}"
       - split:
           simple: ${body[lines]}
           steps:

@@ -2,7 +2,7 @@ package io.twinbox.dev;
 
 import io.twinbox.command.check.Kustomization;
 import io.twinbox.command.cli.Shell;
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
 import io.twinbox.database.SqlResources;
 import io.twinbox.dev.deploy.Destination;
@@ -151,10 +151,10 @@ final class AddEnvironmentCommand implements Callable<Integer> {
         first.folders().stream().flatMap(folder -> Destination.in(folder).stream()).toList();
     Set<String> variables = new TreeSet<>(first.variables().keySet());
     destinations.forEach(destination -> variables.add(destination.variable()));
-    if (destinations.stream().noneMatch(used -> used.setting().equals(Edition.PROVIDER))) {
+    if (destinations.stream().noneMatch(used -> used.setting().equals(OwnVariables.PROVIDER))) {
       // No folder uses the variable PROVIDER_URL yet. List it anyway, because the user may later
       // add a call to an external service.
-      variables.add(SettingNames.variable(Edition.PROVIDER));
+      variables.add(SettingNames.variable(OwnVariables.PROVIDER));
     }
     String fromTerraform = template("environment.properties");
     return template(Environment.SETTINGS)

@@ -26,7 +26,7 @@ import picocli.CommandLine.Unmatched;
     name = "run",
     description = "Runs all topics and consumers of a project on this machine, until Ctrl-C.",
     footer =
-        "You can add any setting as an option, and it applies to all folders. For example: --twinbox.consume.max-attempts=10%nSince edition 0.9, a stand-in responds to the requests that would leave this machine. To send real requests to a host, add --local-run.allowed-hosts=HOST")
+        "You can add any setting as an option, and it applies to all folders. For example: --twinbox.consume.max-attempts=10%nA stand-in responds to the requests that would leave this machine. To send real requests to a host, add --local-run.allowed-hosts=HOST")
 final class RunCommand implements Callable<Integer>, ProjectRun.Guide {
 
   @Spec private CommandSpec spec;

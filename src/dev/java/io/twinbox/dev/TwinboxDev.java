@@ -59,9 +59,9 @@ public final class TwinboxDev implements LocalBackends {
   }
 
   @Override
-  public void checkEnvironments(
+  public List<Finding> checkEnvironments(
       List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {
-    EnvironmentCheck.check(folders, warnings, notes);
+    return EnvironmentCheck.check(folders, warnings, notes);
   }
 
   @Override

@@ -71,7 +71,7 @@ public final class Backends implements AutoCloseable {
         .distinct()
         .forEach(topic -> pubSub.createTopic(PROJECT, topic));
     for (Folder folder : folders) {
-      // Skip a consumer without a subscription name. Twinbox reports that mistake at startup.
+      // A consumer may lack a subscription if --twinbox.routes leaves it out.
       if (folder.isConsumer() && !folder.subscription().isEmpty()) {
         pubSub.createSubscription(
             Subscription.newBuilder()

@@ -1,6 +1,6 @@
 package io.twinbox.local;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.StandIn;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.apache.camel.CamelContext;
@@ -15,7 +15,7 @@ import org.springframework.stereotype.Component;
 
 /** Prepares Camel's tracer in each folder of a local run. Hawtio looks for this bean by name. */
 @Component("localTracing")
-@ConditionalOnProperty(Edition.STAND_IN)
+@ConditionalOnProperty(StandIn.URL)
 class LocalTracing implements CamelContextConfiguration {
 
   /** Camel takes the language from the prefix, and then looks up the whole text as a name. */

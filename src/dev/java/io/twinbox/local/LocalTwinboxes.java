@@ -1,6 +1,6 @@
 package io.twinbox.local;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import io.twinbox.serve.Folder;
@@ -77,9 +77,9 @@ final class LocalTwinboxes {
     reportReplaced(folder, own, settings);
     settings.putAll(arguments);
     settings.putAll(backends.settings());
-    settings.put(Edition.STAND_IN, backends.provider.url());
+    settings.put(StandIn.URL, backends.provider.url());
     String provider = arguments.getOrDefault("provider.url", "").replaceAll("^\\w+://|[:/].*", "");
-    settings.merge(Edition.ALLOWED_HOSTS, provider, (hosts, host) -> hosts + "," + host);
+    settings.merge(StandIn.ALLOWED_HOSTS, provider, (hosts, host) -> hosts + "," + host);
     settings.put("twinbox.routes", String.join(",", routes));
     ConfigurableEnvironment environment = new StandardEnvironment();
     environment

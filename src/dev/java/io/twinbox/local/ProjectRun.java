@@ -1,15 +1,18 @@
 package io.twinbox.local;
 
 import io.twinbox.command.check.ProjectCheck;
+import io.twinbox.command.check.StartCheck;
 import io.twinbox.command.cli.Shell;
+import io.twinbox.config.StandIn;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.files.MisnamedFiles;
 import io.twinbox.local.Edits.Edit;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.serve.Folder;
+import io.twinbox.serve.RouteSets;
 import io.twinbox.serve.Twinboxes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -196,12 +199,16 @@ public final class ProjectRun implements AutoCloseable {
     }
     List<Path> dirs = Folders.in(roots);
     List<Finding> findings = new ArrayList<>(ProjectCheck.check(dirs));
-    findings.addAll(ProjectCheck.sharedNames(dirs));
-    dirs.stream().map(MisnamedFiles::in).forEach(findings::addAll);
-    if (!findings.isEmpty()) {
-      throw new StartupException(findings);
-    }
+    findings.addAll(ProjectCheck.sharedNames(dirs, true));
     folders = dirs.stream().map(dir -> Folder.read(dir, arguments)).toList();
+    Map<String, Object> local = new HashMap<>(arguments);
+    local.put(StandIn.URL, "");
+    for (Folder folder : folders) {
+      List<String> routeSets = RouteSets.of(folder, folders);
+      routeSets.removeIf(set -> !LocalTwinboxes.isWanted(set, arguments));
+      findings.addAll(StartCheck.inProject(TopicSettings.read(folder.dir(), local), routeSets));
+    }
+    StartupException.throwIfAny(findings);
     boolean needsBigQuery =
         LocalTwinboxes.isWanted("produce", arguments)
             && folders.stream().anyMatch(folder -> folder.has("query.sql"));

@@ -1,7 +1,8 @@
 package io.twinbox.local;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
+import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.serve.Folder;
 import java.util.List;
@@ -19,8 +20,8 @@ final class ServeVariables {
     Map<String, String> settings = backends.settings();
     // Even without a local BigQuery, no query may reach Google.
     settings.putIfAbsent("bigquery.emulator.host", "127.0.0.1:1");
-    settings.put(Edition.STAND_IN_FOR_SERVE, backends.provider.url());
-    settings.put(Edition.ALLOWED_HOSTS, "");
+    settings.put(StandIn.URL_FOR_SERVE, backends.provider.url());
+    settings.put(StandIn.ALLOWED_HOSTS, "");
     settings.put("server.address", "127.0.0.1");
     settings.put("spring.security.user.password", "local");
     settings.put("twinbox.restore.instance", "local");
@@ -32,7 +33,7 @@ final class ServeVariables {
         settings.put(folder.prefix() + PUBLISHED_TO, folder.pubSubTopic());
       }
       if (folder.has("call.camel.yaml")) {
-        settings.put(folder.prefix() + Edition.PROVIDER, backends.provider.url());
+        settings.put(folder.prefix() + OwnVariables.PROVIDER, backends.provider.url());
         settings.put(folder.prefix() + "provider.key", "local");
         settings.put(folder.prefix() + "provider.password", "local");
       }

@@ -1,7 +1,6 @@
 package io.twinbox.command;
 
 import io.twinbox.command.cli.Input;
-import io.twinbox.config.Edition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +46,7 @@ final class BackfillCommand implements Runnable {
       names = "--max-events",
       paramLabel = "NUMBER",
       description =
-          "The maximum number of new events in the whole range (default: twinbox.produce.max-events since edition 0.9, and otherwise no limit)")
+          "The maximum number of new events in the whole range (default: twinbox.produce.max-events )")
   private Long maxEvents;
 
   private final ProduceCommand produce;
@@ -74,14 +73,10 @@ final class BackfillCommand implements Runnable {
       settings.add("--twinbox.produce.step=" + step);
     }
     if (maxEvents != null) {
-      // The limit is this edition's only rule for a backfill, so the option works in any folder.
-      settings.addAll(
-          List.of("--twinbox.edition=0.9", "--twinbox.produce.max-events=" + maxEvents));
-    }
-    if (maxEvents == null && Edition.includes(produce.environment(), Edition.V0_9)) {
-      produce.requireDeployedVariables("twinbox.produce.max-events");
-    } else {
+      settings.add("--twinbox.produce.max-events=" + maxEvents);
       produce.requireDeployedVariables();
+    } else {
+      produce.requireDeployedVariables("twinbox.produce.max-events");
     }
     produce.runWith(settings.toArray(String[]::new));
   }

@@ -17,11 +17,11 @@ import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.command.test.GivenRows;
 import io.twinbox.command.test.TestDatabase;
 import io.twinbox.command.test.TopicTests;
+import io.twinbox.config.QueryText;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.files.MisnamedFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -46,6 +46,8 @@ import picocli.CommandLine.Spec;
     description =
         "Checks the settings, queries, handlers, totals, operations and metrics in and below a folder.")
 final class CheckCommand implements Callable<Integer> {
+
+  private static final String UNSET = "a setting comes from a variable that is not set here";
 
   private final Environment environment;
   private final LocalBackends local;
@@ -93,8 +95,9 @@ final class CheckCommand implements Callable<Integer> {
     if (local != null && folders.stream().anyMatch(CheckCommand::hasSchemas)) {
       local.expectQueries();
     }
-    List<Finding> ofProject = ProjectCheck.check(folders);
-    List<Object> projectWarnings = new ArrayList<>(ProjectCheck.sharedNames(folders));
+    List<Finding> ofProject = new ArrayList<>(ProjectCheck.check(folders));
+    ofProject.addAll(ProjectCheck.sharedNames(folders, false));
+    List<Object> projectWarnings = new ArrayList<>();
     RemovedFolders.check(roots, fix ? out::println : null, projectWarnings::add);
     boolean passed = true;
     for (Path folder : folders) {
@@ -105,19 +108,17 @@ final class CheckCommand implements Callable<Integer> {
           .forEach(mistakes::add);
       try (TestDatabase tables =
           hasTables(folder) ? devServer.database(local, folder, remarks) : null) {
-        remarks.about(folder);
+
         if (fix) {
           FolderCheck.fix(folder, out::println);
         }
         Consumer<Finding> warnings = remarks::warn;
         mistakes.addAll(check(folder, tables, warnings));
-        ProjectCheck.sharedKeys(folder, folders).forEach(warnings);
-        MisnamedFiles.totalsIn(folder).forEach(warnings);
+        mistakes.addAll(TotalsFiles.mistakesIn(folder));
         boolean canParse = mistakes.isEmpty();
         for (TotalsFiles pair : TotalsFiles.in(folder)) {
-          mistakes.addAll(pair.check());
           try {
-            if (canParse && pair.check().isEmpty()) {
+            if (canParse) {
               checkTotals(pair, tables);
             }
           } catch (StartupException | IllegalArgumentException e) {
@@ -125,7 +126,7 @@ final class CheckCommand implements Callable<Integer> {
           }
         }
         if (canParse) {
-          ProjectCheck.schedules(folder, folders).forEach(warnings);
+          ProjectCheck.rareQuery(folder, folders).ifPresent(remarks::note);
           mistakes.addAll(DeployedSchedule.check(folder, fix ? out::println : null));
         }
         if (mistakes.isEmpty() && local != null) {
@@ -146,18 +147,19 @@ final class CheckCommand implements Callable<Integer> {
       mistakes.forEach(out::println);
       passed &= mistakes.isEmpty();
     }
+    List<Finding> ofDeployment = new ArrayList<>();
     if (passed) {
-      remarks.about(folders.get(0));
       Folders.project(roots.get(0))
           .filter(project -> Folders.in(List.of(project)).size() == folders.size())
-          .ifPresent(project -> ConnectionsCheck.check(project).forEach(remarks::warn));
+          .ifPresent(
+              project -> ofDeployment.addAll(ConnectionsCheck.check(project, remarks::note)));
     }
-    remarks.aboutProject();
     projectWarnings.forEach(remarks::warn);
     if (local != null) {
-      local.checkEnvironments(folders, remarks::warn, remarks::note);
+      ofDeployment.addAll(local.checkEnvironments(folders, remarks::warn, remarks::note));
     }
-    return remarks.exitCode(passed);
+    ofDeployment.forEach(out::println);
+    return remarks.exitCode(passed && ofDeployment.isEmpty());
   }
 
   private boolean hasTables(Path folder) {
@@ -170,19 +172,19 @@ final class CheckCommand implements Callable<Integer> {
 
   private List<Finding> check(Path folder, TestDatabase tables, Consumer<Finding> warnings)
       throws SQLException, IOException {
-    if (database) {
-      return TopicTests.check(folder, new Databases(environment).primary(), warnings);
+    FolderCheck check = new FolderCheck(folder, warnings);
+    List<Finding> mistakes =
+        database
+            ? TopicTests.check(check, new Databases(environment).primary())
+            : tables != null ? TopicTests.checkWithTables(check, tables) : check.mistakes(null);
+    if (!database && tables == null) {
+      if (local != null && Folders.hasHandler(folder)) {
+        notChecked(folder, "the handler's SQL", "there is no " + Folders.TABLES);
+      }
+    } else if (mistakes.isEmpty() && check.hasUnknownSql()) {
+      notChecked(folder, "the handler's SQL", UNSET);
     }
-    if (local == null) {
-      return FolderCheck.check(folder, null, warnings);
-    }
-    if (tables != null) {
-      return TopicTests.checkWithTables(folder, tables, warnings);
-    }
-    if (Folders.hasHandler(folder)) {
-      notChecked(folder, "the handler's SQL", "there is no " + Folders.TABLES);
-    }
-    return FolderCheck.check(folder, null, warnings);
+    return mistakes;
   }
 
   private void checkQuery(Path folder) throws IOException, InterruptedException {
@@ -191,6 +193,8 @@ final class CheckCommand implements Callable<Integer> {
     }
     if (!hasSchemas(folder)) {
       notChecked(folder, "query.sql", "there is no DATASET.TABLE.schema.json");
+    } else if (!QueryText.unsetIn(folder.resolve("query.sql")).isEmpty()) {
+      notChecked(folder, "query.sql", UNSET);
     } else if (!local.bigQuery().isEmpty()) {
       new GivenRows(folder, TopicSettings.read(folder, local.bigQuery())).check(remarks::note);
       local.withRows(folder, remarks::note, bigQuery -> {});
@@ -198,6 +202,10 @@ final class CheckCommand implements Callable<Integer> {
   }
 
   private void checkTotals(TotalsFiles pair, TestDatabase tables) throws SQLException, IOException {
+    if (!pair.isInPostgres() && !QueryText.unsetIn(pair.expected()).isEmpty()) {
+      notChecked(pair.folder(), Folders.name(pair.expected()), UNSET);
+      return;
+    }
     TotalsCheck totals = new TotalsCheck(pair);
     totals.requireSettings(TopicSettings.read(pair.folder(), Map.of()));
     if (database || tables != null) {

@@ -150,7 +150,7 @@ public final class Commands {
     line.addSubcommand(new CheckCommand(environment, local));
     line.addSubcommand(new TestCommand(environment, local));
     LocalRunSettings run = new LocalRunSettings(environment, local);
-    ProduceCommand produce = new ProduceCommand(environment, run, application, line::getErr);
+    ProduceCommand produce = new ProduceCommand(environment, run, application);
     line.addSubcommand(produce);
     line.addSubcommand(new BackfillCommand(produce));
     line.addSubcommand(new PreviewCommand(environment, run));
@@ -222,7 +222,11 @@ public final class Commands {
             .printf("warning: TWINBOX_TOPIC_DIR is %s, which does not exist.%n", dir);
       }
       try {
-        SettingsCheck.requireValidFile(environment);
+        if (parsed.subcommand().commandSpec().name().matches("preview|reconcile")) {
+          SettingsCheck.requireValidFile(environment);
+        } else {
+          SettingsCheck.requireValidNames(environment);
+        }
       } catch (StartupException e) {
         parsed.commandSpec().commandLine().getErr().println(e.getMessage());
         return FAILED;

@@ -85,7 +85,7 @@ final class PreviewCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, SQLException {
-    DeployedVariables.missing(environment, "query.sql", "twinbox.produce.lookback").all().stream()
+    DeployedVariables.missing(environment, "query.sql", "twinbox.produce.lookback").stream()
         .filter(missing -> !run.isInUse())
         .forEach(missing -> spec.commandLine().getErr().println("warning: " + missing));
     environment = CommandSettings.withOwnVariables(environment);

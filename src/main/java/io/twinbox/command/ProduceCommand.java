@@ -3,11 +3,12 @@ package io.twinbox.command;
 import io.twinbox.command.check.DeployedVariables;
 import io.twinbox.command.cli.LocalRunSettings;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.serve.CommandSettings;
-import java.io.PrintWriter;
+import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import picocli.CommandLine.Command;
@@ -19,10 +20,7 @@ import picocli.CommandLine.Command;
     footer =
         "Exits with 1 if the run fails, or if produce is paused. It uses the files and settings on this computer. Under serve, prefer request-run.")
 record ProduceCommand(
-    Environment environment,
-    LocalRunSettings localRun,
-    Consumer<String[]> application,
-    Supplier<PrintWriter> err)
+    Environment environment, LocalRunSettings localRun, Consumer<String[]> application)
     implements Runnable {
 
   @Override
@@ -39,9 +37,9 @@ record ProduceCommand(
   }
 
   void requireDeployedVariables(String... alsoRead) {
-    var missing = DeployedVariables.missing(environment, "query.sql", alsoRead);
-    if (!missing.all().isEmpty() && !localRun.isInUse()) {
-      missing.report(err.get());
+    List<Finding> missing = DeployedVariables.missing(environment, "query.sql", alsoRead);
+    if (!missing.isEmpty() && !localRun.isInUse()) {
+      throw new StartupException(missing);
     }
   }
 

@@ -6,7 +6,6 @@ import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.Settlement;
 import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.command.reconcile.TotalsReconciler;
-import io.twinbox.config.Edition;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
@@ -186,13 +185,10 @@ final class ReconciledFolder implements AutoCloseable {
     return ledger == null ? 0 : ledger.unrecordedBytes();
   }
 
-  /** Earlier editions could not declare a filter, so for a custom message key they assume one. */
   static boolean followsOwnKey(Environment settings) {
     return isConsumer(settings)
         && hasOwnKey(settings)
-        && Objects.requireNonNullElse(
-            SubscriptionProperties.of(settings).receivesAll(),
-            Edition.includes(settings, Edition.V0_10));
+        && Objects.requireNonNullElse(SubscriptionProperties.of(settings).receivesAll(), true);
   }
 
   static boolean isConsumer(Environment settings) {

@@ -1,19 +1,18 @@
 package io.twinbox.command;
 
-import io.twinbox.command.check.BindingCheck;
 import io.twinbox.command.check.ProjectCheck;
+import io.twinbox.command.check.StartCheck;
 import io.twinbox.command.cli.Input;
-import io.twinbox.config.SettingsCheck;
+import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.files.MisnamedFiles;
 import io.twinbox.files.Permissions;
 import io.twinbox.files.Snapshot;
-import io.twinbox.produce.TopicQuery;
 import io.twinbox.serve.Connections;
 import io.twinbox.serve.ProjectService;
+import io.twinbox.serve.RouteSets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +70,7 @@ final class ServeCommand implements Callable<Integer> {
     System.getProperties().putIfAbsent("com.zaxxer.hikari.aliveBypassWindowMs", "6000");
     try (Snapshot files = Snapshot.take(project);
         ProjectService service = new ProjectService(project, without, System.getenv(), options)) {
-      StartupException.throwIfAny(mistakes(service.settings()));
+      StartupException.throwIfAny(mistakes(service.routeSets()));
       service
           .warnings()
           .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
@@ -108,25 +107,16 @@ final class ServeCommand implements Callable<Integer> {
    * Checks the folders' settings and files at startup, without a database. Otherwise a mistake
    * might go unnoticed until a query runs or a message arrives.
    */
-  private List<Finding> mistakes(List<ConfigurableEnvironment> folders) {
+  private List<Finding> mistakes(Map<ConfigurableEnvironment, List<String>> folders) {
     List<Path> dirs = Folders.in(List.of(project));
-    List<Finding> findings = new ArrayList<>(ProjectCheck.check(dirs, folders));
-    findings.addAll(ProjectCheck.sharedNames(dirs));
-    for (ConfigurableEnvironment settings : folders) {
+    List<Finding> findings =
+        new ArrayList<>(ProjectCheck.check(dirs, List.copyOf(folders.keySet())));
+    findings.addAll(ProjectCheck.sharedNames(dirs, true));
+    for (ConfigurableEnvironment settings : folders.keySet()) {
       Path dir = TopicSettings.folder(settings);
-      List<Finding> own = new ArrayList<>(SettingsCheck.check(settings));
-      own.addAll(BindingCheck.check(settings));
-      own.addAll(MisnamedFiles.in(dir));
-      if (Folders.hasQuery(dir)) {
-        own.addAll(TopicQuery.check(dir.resolve("query.sql"), settings));
-      }
-      boolean isConsumer =
-          Folders.hasCall(dir) || (ReconciledFolder.isConsumer(settings) && !Folders.hasQuery(dir));
-      if (isConsumer && !Folders.hasHandler(dir)) {
-        own.add(
-            new Finding(
-                "This consumer has no handle.camel.yaml",
-                "Add the handler, or leave out the folder with --without."));
+      List<Finding> own = StartCheck.inProject(settings, folders.get(settings));
+      if (folders.get(settings).contains(RouteSets.RECONCILE)) {
+        own.addAll(TotalsFiles.mistakesIn(dir));
       }
       own.forEach(
           found ->

@@ -13,7 +13,6 @@ import io.twinbox.command.test.RealEvent;
 import io.twinbox.command.test.Tables;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.command.test.TopicTests.Result;
-import io.twinbox.errors.Finding;
 import io.twinbox.files.Changes;
 import io.twinbox.files.Folders;
 import java.io.PrintWriter;
@@ -143,7 +142,6 @@ final class TestCommand implements Callable<Integer> {
         }
         result.mistakes().forEach(out::println);
         result.warnings().forEach(remarks::warn);
-        result.notes().stream().distinct().forEach(remarks::warn);
       }
       results.stream()
           .map(Result::skipped)
@@ -151,16 +149,7 @@ final class TestCommand implements Callable<Integer> {
           .distinct()
           .forEach(
               reason ->
-                  remarks.note(SKIPPED.formatted(reason, Shell.program(), Shell.quote(folder))));
-      if (!results.isEmpty() && results.stream().allMatch(result -> result.skipped() != null)) {
-        remarks.warn(
-            new Finding(
-                    Folders.withQuery(folder).resolve("query.sql").toString(),
-                    1,
-                    "every test of %s was skipped".formatted(folder),
-                    "Use --bigquery, or add a test with `events`.")
-                .asNote());
-      }
+                  remarks.warn(SKIPPED.formatted(reason, Shell.program(), Shell.quote(folder))));
     }
     if (report != null) {
       JUnitReport.write(report, all);
@@ -184,7 +173,7 @@ final class TestCommand implements Callable<Integer> {
   private List<Result> run(Path folder, DataSource server) throws Exception {
     boolean hasQuery = Folders.hasQuery(Folders.withQuery(folder));
     try {
-      remarks.about(folder);
+
       return TopicTests.run(
           folder,
           () ->

@@ -57,15 +57,20 @@ public final class PropertiesFileCheck {
     return settings;
   }
 
-  public static int line(Path file, String name) {
-    return parse(TopicFile.read(file)).stream()
-        .filter(setting -> SettingNames.canonical(setting.name()).equals(name))
-        .mapToInt(Setting::line)
-        .max()
-        .orElse(1);
+  /** Returns a mistake in the line of a folder's setting, or else in the file's first line. */
+  public static Finding finding(Path dir, String name, String problem, String remedy) {
+    Path file = dir.resolve(FILE);
+    int line =
+        parse(Files.exists(file) ? TopicFile.read(file) : "").stream()
+            .filter(setting -> SettingNames.canonical(setting.name()).equals(name))
+            .mapToInt(Setting::line)
+            .max()
+            .orElse(1);
+    return new Finding(file.toString(), line, problem, remedy);
   }
 
-  static List<Finding> check(Path topicDir) {
+  /** Checks the lines of the settings whose names, once spelt correctly, match the pattern. */
+  static List<Finding> check(Path topicDir, String pattern) {
     Path path = topicDir.resolve(FILE);
     if (!Files.exists(path)) {
       return List.of();
@@ -83,6 +88,8 @@ public final class PropertiesFileCheck {
       String name = SettingNames.canonical(setting.name());
       if (name.isEmpty()) {
         names.clear();
+      } else if (!SettingNames.meant(name).matches(pattern)) {
+        continue;
       } else if (!names.add(name)) {
         findings.add(
             new Finding(

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.List;
@@ -150,13 +149,22 @@ public final class Schedule {
             .anyMatch(day -> Duration.between(day, next(day)).toHours() > 25);
   }
 
-  /** Returns whether a month's only run comes less than this long after the month begins in UTC. */
-  public boolean isMonthlyWithin(Duration time) {
-    Instant run = next(CHECKED_FROM);
-    LocalDate day = LocalDate.ofInstant(run, zone);
-    return day.getDayOfMonth() == 1
-        && Duration.between(run, next(run)).toDays() >= 27
-        && run.isBefore(day.atStartOfDay(ZoneOffset.UTC).toInstant().plus(time));
+  /**
+   * Returns whether a run comes less than {@code delay} after its month begins in the given zone,
+   * and is the last one for about two weeks or more.
+   */
+  public boolean missesMonth(ZoneId ofMonth, Duration delay) {
+    return Stream.iterate(next(CHECKED_FROM), this::next)
+        .limit(12)
+        .filter(run -> Duration.between(run, next(run)).toDays() >= 13)
+        .anyMatch(
+            run ->
+                run.isBefore(
+                    LocalDate.ofInstant(run, zone)
+                        .withDayOfMonth(1)
+                        .atStartOfDay(ofMonth)
+                        .toInstant()
+                        .plus(delay)));
   }
 
   /** Returns the next run time. An hour that daylight saving repeats is scheduled only once. */

@@ -53,6 +53,16 @@ public final class SettingNames {
     return name.contains("[") ? name : KNOWN.getOrDefault(letters(name), name);
   }
 
+  /**
+   * Returns the setting that a misspelt name of Twinbox's stands for, and any other name as it is.
+   */
+  static String meant(String name) {
+    String letters = letters(name);
+    return letters.startsWith("twinbox") && !REMOVED.containsKey(letters)
+        ? KNOWN.get(nearest(letters))
+        : name;
+  }
+
   public static String variable(String name) {
     return name.toUpperCase(Locale.ROOT).replace('.', '_').replace("-", "_");
   }
@@ -104,7 +114,7 @@ public final class SettingNames {
   }
 
   /** Returns the Levenshtein distance between two words. */
-  private static int distance(String from, String to) {
+  public static int distance(String from, String to) {
     int[] row = IntStream.rangeClosed(0, to.length()).toArray();
     for (int i = 1; i <= from.length(); i++) {
       int diagonal = row[0];

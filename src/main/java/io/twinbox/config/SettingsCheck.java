@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -17,33 +16,29 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.postgresql.Driver;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.boot.origin.TextResourceOrigin;
-import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
-import org.springframework.stereotype.Component;
 import org.springframework.util.PlaceholderResolutionException;
 
 /**
  * Names every setting that is missing, misspelt or unusable before anything starts. Ranges are
  * checked by the records that hold the settings.
  */
-@Component
-public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware {
+public final class SettingsCheck {
 
-  /** What each route set needs besides the database. */
-  private static final Map<String, List<String>> REQUIRED =
-      Map.of(
-          "produce", List.of("google.cloud.project", "topic.name", "twinbox.source"),
-          "dispatch", List.of("google.cloud.project", "topic.name"),
-          "consume", List.of("google.cloud.project", "subscription.name", "twinbox.consumer"),
-          "maintain", List.of());
+  private static final List<String> ROUTE_SETS =
+      List.of("produce", "dispatch", "consume", "maintain");
+
+  /** Matches the settings that decide which database and which events a command acts on. */
+  private static final String SELECTING =
+      "(topic|subscription|spring|google)\\..*|twinbox\\.(source|consumer|consume\\.key.*|produce\\.from|dispatch\\.topic|reconcile\\.(inbox|consumer).*)";
+
+  private static final String EDITION = "twinbox.edition";
 
   private static final String CHOICE =
       "Set it to one or more of produce, dispatch, consume, maintain.";
@@ -59,22 +54,21 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
               .replace("HOST", "(([\\w.-]+|\\[[\\da-fA-F:]+])(:\\d{1,5})?)"),
           Pattern.DOTALL);
 
-  private ConfigurableEnvironment environment;
+  private final Environment environment;
 
-  @Override
-  public void setEnvironment(Environment environment) {
-    this.environment = (ConfigurableEnvironment) environment;
+  public SettingsCheck(Environment environment) {
+    this.environment = environment;
   }
 
-  @Override
-  public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-    List<Finding> findings = new ArrayList<>(check(environment));
+  /** Finds mistakes in the settings that a process gets from its deployment. */
+  public List<Finding> ofProcess() {
+    List<Finding> findings = new ArrayList<>();
     List<String> routeSets = TwinboxProperties.routeSets(environment);
     if (routeSets.isEmpty() && !"only".equals(setting("twinbox.migrations"))) {
       findings.add(new Finding("TWINBOX_ROUTES is not set", CHOICE));
     }
     for (String set : routeSets) {
-      if (!REQUIRED.containsKey(set)) {
+      if (!ROUTE_SETS.contains(set)) {
         findings.add(
             new Finding("Unknown route set `%s` in TWINBOX_ROUTES".formatted(set), CHOICE));
       }
@@ -88,11 +82,13 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
                   + " produce runs once and stops the process",
               "Set TWINBOX_PRODUCE_INTERVAL, such as 15m, or run produce in a separate process."));
     }
+    // Reading a setting fails if it refers to a variable that is not set.
+    RequiredSettings.of(environment, routeSets).forEach(this::setting);
+    boolean usesGoogle =
+        routeSets.stream().anyMatch(set -> set.matches("produce|dispatch|consume"));
     List<String> missing =
-        Stream.concat(
-                Stream.of("spring.datasource.url"),
-                routeSets.stream().flatMap(set -> REQUIRED.getOrDefault(set, List.of()).stream()))
-            .distinct()
+        Stream.of("spring.datasource.url", "google.cloud.project")
+            .limit(usesGoogle ? 2 : 1)
             .filter(name -> setting(name).isBlank())
             .toList();
     if (!missing.isEmpty()) {
@@ -110,19 +106,8 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
               "The topic's folder `%s` does not exist".formatted(setting("twinbox.topic-dir")),
               "Set TWINBOX_TOPIC_DIR to a folder such as topics/invoices."));
     }
-    if (Edition.requiresSettings(environment) && routeSets.contains("produce")) {
-      Edition.missingStart(environment).ifPresent(findings::add);
-    }
-    if (Edition.requiresSettings(environment) && routeSets.contains("consume")) {
-      Edition.missingRepeatCall(environment).ifPresent(findings::add);
-    }
     checkUrl("spring.datasource.url", setting("spring.datasource.url")).ifPresent(findings::add);
-    if (findings.isEmpty()) {
-      checkCredentials(routeSets, findings);
-    }
-    if (!findings.isEmpty()) {
-      throw new StartupException(findings);
-    }
+    return findings;
   }
 
   private String setting(String name) {
@@ -151,34 +136,50 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
   }
 
   /** Google's clients would try for minutes, while the process looks alive. */
-  private void checkCredentials(List<String> routeSets, List<Finding> findings) {
+  public void requireCredentials(List<String> routeSets) {
     boolean pubSub = routeSets.contains("dispatch") || routeSets.contains("consume");
     if (pubSub && setting("pubsub.emulator.host").isBlank()
         || routeSets.contains("produce") && setting("bigquery.emulator.host").isBlank()) {
       try {
         GoogleCredentials.getApplicationDefault();
       } catch (IOException e) {
-        findings.add(
-            new Finding(
-                "No Google credentials were found",
-                "On GKE, bind the pod's service account; elsewhere, set"
-                    + " GOOGLE_APPLICATION_CREDENTIALS to a key file."));
+        throw new StartupException(
+            "No Google credentials were found",
+            "On GKE, bind the pod's service account; elsewhere, set"
+                + " GOOGLE_APPLICATION_CREDENTIALS to a key file.");
       }
     }
   }
 
   /** Refuses a topic.properties with mistakes. */
   public static void requireValidFile(Environment environment) {
-    List<Finding> findings = PropertiesFileCheck.check(TopicSettings.folder(environment));
-    if (!findings.isEmpty()) {
-      throw new StartupException(findings);
+    StartupException.throwIfAny(ofFile(environment));
+  }
+
+  /** Refuses only the mistakes with which a command could act on other events than are meant. */
+  public static void requireValidNames(Environment environment) {
+    StartupException.throwIfAny(
+        PropertiesFileCheck.check(TopicSettings.folder(environment), SELECTING));
+  }
+
+  private static List<Finding> ofFile(Environment environment) {
+    Path dir = TopicSettings.folder(environment);
+    List<Finding> findings = new ArrayList<>(PropertiesFileCheck.check(dir, ".*"));
+    String edition = environment.resolvePlaceholders("${%s:}".formatted(EDITION)).strip();
+    if (!edition.matches("(0\\.10)?")) {
+      String problem = "is %s, but there are no editions any more".formatted(edition);
+      String remedy = "Remove it, and follow the steps in docs/upgrade.md#from-an-older-edition.";
+      findings.add(
+          TopicSettings.isSetOutsideFiles(environment, EDITION)
+              ? new Finding("TWINBOX_EDITION " + problem, remedy)
+              : PropertiesFileCheck.finding(dir, EDITION, EDITION + " " + problem, remedy));
     }
+    return findings;
   }
 
   /** Finds names and values, in the topic's file and elsewhere, that are not what they seem. */
   public static List<Finding> check(ConfigurableEnvironment environment) {
-    List<Finding> findings =
-        new ArrayList<>(PropertiesFileCheck.check(TopicSettings.folder(environment)));
+    List<Finding> findings = ofFile(environment);
     Set<String> texts = new HashSet<>(HiddenCharacterCheck.names());
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {

@@ -30,7 +30,8 @@ public record SubscriptionProperties(
     String nightly = "twinbox.reconcile.scheduled";
     return receivesAll != null
         ? receivesAll
-        : !Edition.isSet(settings, nightly) || settings.getRequiredProperty(nightly, Boolean.class);
+        : !TopicSettings.isSet(settings, nightly)
+            || settings.getRequiredProperty(nightly, Boolean.class);
   }
 
   public int days() {

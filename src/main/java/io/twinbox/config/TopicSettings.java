@@ -2,12 +2,15 @@ package io.twinbox.config;
 
 import io.twinbox.files.Folders;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -16,6 +19,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.PlaceholderResolutionException;
 
 /** Reads the settings of a topic's or consumer's folder. */
 public final class TopicSettings {
@@ -69,6 +73,30 @@ public final class TopicSettings {
     return find(settings, name, TopicSettings::isFile)
         .map(settings::resolvePlaceholders)
         .filter(value -> !value.isEmpty());
+  }
+
+  /** Returns whether the setting has a value besides its default in application.properties. */
+  public static boolean isSet(Environment settings, String setting) {
+    List<String> values = values(settings, setting);
+    return values.size() > (SettingNames.hasDefault(setting) ? 1 : 0) && !values.get(0).isBlank();
+  }
+
+  /** Returns the setting's value in each source that has one, beginning with the one in effect. */
+  static List<String> values(Environment settings, String setting) {
+    ConfigurationPropertyName name = ConfigurationPropertyName.of(setting);
+    return StreamSupport.stream(ConfigurationPropertySources.get(settings).spliterator(), false)
+        .flatMap(source -> Stream.ofNullable(source.getConfigurationProperty(name)))
+        .map(property -> settings.resolvePlaceholders(property.getValue().toString()))
+        .toList();
+  }
+
+  /** Returns whether a setting has no value here, for example because its variable is not set. */
+  public static boolean lacks(Environment settings, String setting) {
+    try {
+      return settings.getProperty(setting, "").isBlank();
+    } catch (PlaceholderResolutionException e) {
+      return true;
+    }
   }
 
   /** Returns whether a variable or an argument gives this setting a value. */

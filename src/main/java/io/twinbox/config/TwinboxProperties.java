@@ -19,8 +19,6 @@ import org.springframework.validation.annotation.Validated;
 public record TwinboxProperties(
     @NotNull List<String> routes,
     @NotNull Path topicDir,
-    @NotNull @Pattern(regexp = "0\\.([679]|10)", message = "must be 0.6, 0.7, 0.9 or 0.10")
-        String edition,
     @NotNull @Pattern(regexp = "run|wait|only", message = "must be run, wait or only")
         String migrations,
     @NotNull Duration migrationsWait,
@@ -63,7 +61,7 @@ public record TwinboxProperties(
   public record Reconcile(boolean scheduled) {}
 
   /** The route sets, for conditions, which are evaluated before there are beans. */
-  static List<String> routeSets(Environment environment) {
+  public static List<String> routeSets(Environment environment) {
     return routes(
         Binder.get(environment).bindOrCreate("twinbox.routes", Bindable.listOf(String.class)),
         environment.getProperty("twinbox.migrations"));

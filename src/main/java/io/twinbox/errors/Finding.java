@@ -10,20 +10,12 @@ import org.apache.camel.LineNumberAware;
  * @param line counted from 1, or 0 if the mistake concerns the whole file
  * @param problem what is wrong, without a full stop
  * @param remedy what to write instead, as a sentence
- * @param isNote whether earlier versions said nothing, so that it fails {@code --strict} only in a
- *     folder of a newer edition
- * @param warningSince the first edition in which the note is a warning, or null if it never is
  */
-public record Finding(
-    String file, int line, String problem, String remedy, boolean isNote, String warningSince) {
+public record Finding(String file, int line, String problem, String remedy) {
 
   public Finding {
     file = UriPath.unescape(file).replaceFirst("^file:", "");
     problem = UriPath.unescape(problem).replaceFirst("\\.$", "");
-  }
-
-  public Finding(String file, int line, String problem, String remedy) {
-    this(file, line, problem, remedy, false, null);
   }
 
   public Finding(String problem, String remedy) {
@@ -32,22 +24,6 @@ public record Finding(
 
   public static Finding at(LineNumberAware step, String problem, String remedy) {
     return new Finding(step.getLocation(), step.getLineNumber(), problem, remedy);
-  }
-
-  public Finding asNote() {
-    return asNoteBefore("0.7");
-  }
-
-  public Finding asNoteBefore(String edition) {
-    return new Finding(file, line, problem, remedy, true, edition);
-  }
-
-  public Finding asNoteInEveryEdition() {
-    return asNoteBefore(null);
-  }
-
-  public boolean staysNote() {
-    return isNote && warningSince == null;
   }
 
   /** The line of an offset. One outside the text is in its first or last line. */

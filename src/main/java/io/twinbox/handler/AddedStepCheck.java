@@ -49,7 +49,7 @@ final class AddedStepCheck {
           EditableRoute.PRODUCE, "event_key|payload|attributes|ordering_key|topic_name|watermark",
           EditableRoute.PUBLISH, "events|more|last_key|published|messageIds|refused|errors");
 
-  final List<Finding> notes = new ArrayList<>();
+  final List<Finding> warnings = new ArrayList<>();
 
   private final CamelContext camel;
   private final EditableRoute route;
@@ -145,7 +145,7 @@ final class AddedStepCheck {
           step,
           "an added `sql` step must leave the message as it is",
           "Give it the option `noop: true`, and no other except `allowNoRows`. To use its result, write `variableReceive: NAME` beside `uri` instead, with `outputType: SelectOne` for a single row.");
-      noteIfItCannotWork(step, uri);
+      reportIfItCannotWork(step, uri);
     } else if (uri.startsWith("log:")) {
       require(
           options.keySet().stream().allMatch(option -> option.matches(LOG_OPTIONS))
@@ -173,10 +173,10 @@ final class AddedStepCheck {
 
   private void checkExpression(ProcessorDefinition<?> step, String text) {
     expressions.requireReadOnly(step, text);
-    noteIfItCannotWork(step, text);
+    reportIfItCannotWork(step, text);
   }
 
-  private void noteIfItCannotWork(ProcessorDefinition<?> step, String text) {
+  private void reportIfItCannotWork(ProcessorDefinition<?> step, String text) {
     boolean isPayload = isBefore(step, "consume-attempt") || isBefore(step, "apply-handle");
     boolean isBatch = isBefore(step, "publish-send") && !isBefore(step, "publish-read");
     boolean isOwn = !route.routeSet.equals("consume");
@@ -188,7 +188,7 @@ final class AddedStepCheck {
                 isPayload
                     || isBatch
                     || (isOwn && !field.group(1).matches(OWN_FIELDS.get(route))))) {
-      note(
+      report(
           step,
           isPayload
               ? "the body is still the payload's bytes, which have no fields"
@@ -197,24 +197,25 @@ final class AddedStepCheck {
               ? "Read an attribute, as in ${header.type}, or move the step into the handler, after `unmarshal`."
               : AddedExpressions.ATTRIBUTE_OF_EVENT);
     } else if (isPayload ? text.contains("{body.size") : isBatch && text.contains("{body.length")) {
-      note(
+      report(
           step,
           "this body has no such method",
           "Write ${body.%s}.".formatted(isPayload ? "length" : "size"));
     } else if (route != EditableRoute.PRODUCE && text.matches("(?s).*\\{variable\\.run[\\[}].*")
         || (isOwn || isBefore(step, "consume-attempt"))
             && text.matches("(?s).*\\{variable\\.response[\\[}].*")) {
-      note(
+      report(
           step,
           "this variable is always null here",
           "Only produce has `run`, and only apply has `response`.");
     }
   }
 
-  private void note(ProcessorDefinition<?> step, String reason, String remedy) {
-    notes.add(
-        Finding.at(step, "this step can never work, because " + reason, remedy)
-            .asNoteInEveryEdition());
+  /** A step that only logs or counts does no harm if it fails, so it gets only a warning. */
+  private void report(ProcessorDefinition<?> step, String reason, String remedy) {
+    String problem = "this step can never work, because " + reason;
+    require(!isSql(step) && attributes(step).isEmpty(), step, problem, remedy);
+    warnings.add(Finding.at(step, problem, remedy));
   }
 
   private boolean isBefore(ProcessorDefinition<?> step, String original) {

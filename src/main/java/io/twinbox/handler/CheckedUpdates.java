@@ -1,10 +1,8 @@
 package io.twinbox.handler;
 
 import com.google.common.reflect.Reflection;
-import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
-import io.twinbox.handler.camel.StrictMode;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
@@ -45,10 +43,6 @@ final class CheckedUpdates extends SqlComponent {
           "(?is)\\s*(?>WITH\\b.*?\\s(?=(?:SELECT|INSERT|UPDATE|DELETE|MERGE)\\b(?!\\s+AS\\b)))?"
               + "(UPDATE|MERGE|INSERT(?!(?!.*\\sSELECT\\b).*\\sVALUES\\b.*\\sON\\s+CONFLICT\\b))\\b");
 
-  /** Matches an INSERT that only a trigger can keep from writing, which is not worth a note. */
-  private static final Pattern PLAIN_INSERT =
-      Pattern.compile("(?is)(?!.*\\sSELECT\\b).*\\sVALUES\\b");
-
   @Override
   protected Endpoint createEndpoint(String uri, String remaining, Map<String, Object> parameters)
       throws Exception {
@@ -56,11 +50,8 @@ final class CheckedUpdates extends SqlComponent {
     return super.createEndpoint(uri, remaining, parameters);
   }
 
-  /**
-   * Makes the step fail if one of its writes changes no row. If the folder's edition does not have
-   * that rule yet, {@code twinbox check} prints a note. The endpoint must have loaded its SQL.
-   */
-  void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> notes) {
+  /** Makes the step fail if one of its writes changes no row. The endpoint must have its SQL. */
+  void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> mistakes) {
     List<String> statements =
         Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
             .filter(statement -> !statement.isBlank())
@@ -68,20 +59,18 @@ final class CheckedUpdates extends SqlComponent {
     boolean hasSeveral =
         statements.stream().filter(it -> WRITE.matcher(it).lookingAt()).count() > 1;
     if (sql.getEndpointUri().contains(OPTION + "=true")) {
-      if (hasSeveral && StrictMode.isOn(getCamelContext())) {
-        notes.add(
+      if (hasSeveral) {
+        mistakes.add(
             Finding.at(
-                    step,
-                    "`allowNoRows` covers all writes of this step, so a message is applied even if none of them changes a row",
-                    "For each write that may change nothing, %s.".formatted(SPLIT_STEP))
-                .asNoteInEveryEdition());
+                step,
+                "`allowNoRows` covers all writes of this step, so a message is applied even if none of them changes a row",
+                "For each write that may change nothing, %s.".formatted(SPLIT_STEP)));
       }
       return;
     }
     // The option covers a whole step, so it must not be advised for one of several writes.
     String remedy = hasSeveral ? SPLIT_STEP : ADD_OPTION;
-    List<String> writes =
-        statements.stream().map(statement -> checkedWrite(step, statement, remedy, notes)).toList();
+    List<String> writes = statements.stream().map(CheckedUpdates::checkedWrite).toList();
     if (writes.stream().allMatch(Objects::isNull)) {
       return;
     }
@@ -112,28 +101,9 @@ final class CheckedUpdates extends SqlComponent {
   }
 
   /** Returns the statement's keyword, such as UPDATE, if it has to change a row. Otherwise null. */
-  private String checkedWrite(
-      LineNumberAware step, String statement, String remedy, List<Finding> notes) {
+  private static String checkedWrite(String statement) {
     Matcher write = WRITE.matcher(statement);
-    if (!write.lookingAt()) {
-      return null;
-    }
-    String keyword = write.group(1).toUpperCase(Locale.ROOT);
-    String edition = keyword.equals("UPDATE") ? Edition.V0_9 : Edition.V0_10;
-    if (Edition.includes(getCamelContext(), edition)) {
-      return keyword;
-    }
-    if (StrictMode.isOn(getCamelContext())
-        && !(keyword.equals("INSERT") && PLAIN_INSERT.matcher(statement).lookingAt())) {
-      String change = "with twinbox.edition=%s, the message fails if this %s changes no row";
-      notes.add(
-          Finding.at(
-                  step,
-                  change.formatted(edition, keyword),
-                  "If that is expected, %s.".formatted(remedy))
-              .asNoteInEveryEdition());
-    }
-    return null;
+    return write.lookingAt() ? write.group(1).toUpperCase(Locale.ROOT) : null;
   }
 
   private static PreparedStatement watched(

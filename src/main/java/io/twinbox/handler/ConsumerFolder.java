@@ -2,8 +2,9 @@ package io.twinbox.handler;
 
 import static io.twinbox.errors.StartupException.throwIfAny;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SecretNames;
+import io.twinbox.config.Secrets;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
@@ -12,6 +13,7 @@ import io.twinbox.files.TopicFile;
 import io.twinbox.handler.camel.NumericSimpleLanguage;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.check.CallCheck;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -97,8 +99,7 @@ public final class ConsumerFolder {
     return parts.containsKey(RouteFile.CALL) ? parts.get(RouteFile.CALL).routes() : List.of();
   }
 
-  /** Returns the handler's entry route. Requires that {@link #guard} has validated the folder. */
-  public RouteDefinition handlerDefinition() {
+  private RouteDefinition handlerDefinition() {
     return parts.get(RouteFile.HANDLE).routes().stream()
         .filter(route -> Steps.entry(route, camel).equals(RouteFile.HANDLE.entry))
         .findFirst()
@@ -141,7 +142,7 @@ public final class ConsumerFolder {
     return texts;
   }
 
-  List<Path> files() {
+  public List<Path> files() {
     return Stream.concat(
             all(ReachableRoutes::files).stream(), Stream.ofNullable(apply).map(copy -> copy.file))
         .flatMap(ParsedFile::withMentioned)
@@ -153,6 +154,12 @@ public final class ConsumerFolder {
     all(ReachableRoutes::files)
         .forEach(file -> settings.addAll(Setting.in(file.path(), file.source().text())));
     all(ReachableRoutes::templates).forEach(file -> settings.addAll(Setting.inTemplate(file)));
+    // Unlike a route, a statement may read a setting that is empty.
+    files().stream()
+        .filter(file -> Folders.name(file).endsWith(".sql"))
+        .flatMap(file -> Setting.inTemplate(file).stream())
+        .filter(use -> !Secrets.of(camel).asEnvironment().containsProperty(use.name()))
+        .forEach(settings::add);
     return settings;
   }
 
@@ -166,24 +173,26 @@ public final class ConsumerFolder {
             .filter(setting -> environment.getProperty(setting.name(), "").isBlank())
             .map(setting -> setting.missing(environment))
             .toList());
-    if (Edition.requiresSettings(environment)) {
-      throwIfAny(sharedProvider(environment).stream().toList());
-    }
+    throwIfAny(sharedProvider(environment).stream().toList());
   }
 
   /** Fills in missing secrets with dummies, so that the call route can be checked and tested. */
   public void standInForSecrets() {
-    callRoutes().stream()
-        .flatMap(file -> PLACEHOLDER.matcher(file.text()).results())
-        .filter(use -> use.group(1) != null || SecretNames.isSecretSetting(use.group(2)))
-        .map(use -> use.group(2))
+    secrets()
         .filter(name -> camel.getPropertiesComponent().resolveProperty(name).isEmpty())
         .forEach(name -> camel.getPropertiesComponent().addOverrideProperty(name, name));
   }
 
+  Stream<String> secrets() {
+    return callRoutes().stream()
+        .flatMap(file -> PLACEHOLDER.matcher(file.text()).results())
+        .filter(use -> use.group(1) != null || SecretNames.isSecretSetting(use.group(2)))
+        .map(use -> use.group(2));
+  }
+
   public Optional<Finding> sharedProvider(Environment environment) {
-    boolean isUsed = settings().stream().anyMatch(use -> use.name().equals(Edition.PROVIDER));
-    return isUsed ? Edition.sharedProvider(environment) : Optional.empty();
+    boolean isUsed = settings().stream().anyMatch(use -> use.name().equals(OwnVariables.PROVIDER));
+    return isUsed ? OwnVariables.sharedProvider(environment) : Optional.empty();
   }
 
   /**
@@ -197,7 +206,7 @@ public final class ConsumerFolder {
     for (ReachableRoutes part : parts.values()) {
       HandlerGuard guard = new HandlerGuard(part.kind(), camel, dataSource, database);
       mistakes.addAll(guard.check(part));
-      warnings.addAll(guard.warnings());
+
       statements.addAll(guard.statements);
     }
     Set<String> ids = new HashSet<>();
@@ -218,10 +227,14 @@ public final class ConsumerFolder {
         mistakes.addAll(e.findings());
       }
     }
-    // If loading fails, report the other route files' warnings too, as they may show the cause.
-    (mistakes.isEmpty() ? warnings : mistakes).addAll(0, further.mistakes);
+    warnings.addAll(further.unused(all(ReachableRoutes::routes), camel));
+    mistakes.addAll(0, further.mistakes);
+    if (mistakes.isEmpty() && parts.containsKey(RouteFile.CALL)) {
+      mistakes.addAll(
+          CamelErrors.withoutSecrets(
+              camel, CallCheck.find(camel, handlerDefinition(), callDefinitions())));
+    }
     throwIfAny(mistakes);
-    warnings.addAll(further.unused(all(ReachableRoutes::files), all(ReachableRoutes::routes)));
     return warnings;
   }
 

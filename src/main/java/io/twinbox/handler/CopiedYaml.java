@@ -33,7 +33,7 @@ import org.springframework.util.DigestUtils;
  */
 final class CopiedYaml {
 
-  static final Pattern CHECKSUMS = Pattern.compile("twinbox-copy((?:\\s+[\\w-]+=\\w+)*)");
+  private static final Pattern CHECKSUMS = Pattern.compile("twinbox-copy((?:\\s+[\\w-]+=\\w+)*)");
 
   /** Keys that only some notations of a step have. Editors such as Kaoto rewrite the notation. */
   private static final String NOTATION =
@@ -99,7 +99,7 @@ final class CopiedYaml {
         Stream.concat(scalars(source.root()), Stream.of(source.text()))
             .flatMap(text -> CHECKSUMS.matcher(text).results().map(list -> list.group(1)))
             .max(Comparator.comparing(list -> CharMatcher.is('=').countIn(list)))
-            .orElseThrow();
+            .orElse("");
     Map<String, String> checksums =
         Splitter.onPattern("\\s+").omitEmptyStrings().withKeyValueSeparator('=').split(note);
     if (checksums.isEmpty()) {
@@ -107,7 +107,7 @@ final class CopiedYaml {
           source.getLocation(),
           1,
           "the note that lists the original steps is missing",
-          "Make a new copy with `twinbox edit-route`, and add your steps to it.");
+          "Make a new copy with `twinbox edit-route`, and add your steps to it. If this file is not a copy of a built-in route, rename it.");
     }
     CopiedYaml copy = new CopiedYaml(source, checksums::containsKey);
     copy.added.forEach(copy::requireAddable);

@@ -1,7 +1,6 @@
 package io.twinbox.handler;
 
 import io.twinbox.files.Snapshot;
-import io.twinbox.files.TopicFile;
 import io.twinbox.handler.camel.RouteSource;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,11 +41,8 @@ public enum EditableRoute {
     return dir.resolve(id + ".camel.yaml");
   }
 
-  /** A file without the checksums is no copy, because a project of 0.9.0 may have such a file. */
   public boolean hasCopyIn(Path dir) {
-    // Also recognise a copy in UTF-16, so that it is refused instead of ignored.
-    return Snapshot.exists(fileIn(dir))
-        && CopiedYaml.CHECKSUMS.matcher(TopicFile.beginning(fileIn(dir)).replace("\0", "")).find();
+    return Snapshot.exists(fileIn(dir));
   }
 
   public String newCopy() {

@@ -1,12 +1,10 @@
 package io.twinbox.handler;
 
 import com.google.common.collect.Lists;
-import io.twinbox.config.Edition;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
 import io.twinbox.handler.camel.Steps;
-import io.twinbox.handler.camel.StrictMode;
 import io.twinbox.handler.parameters.JdbcValues;
 import io.twinbox.handler.parameters.SqlParameterBinder;
 import io.twinbox.handler.request.StepResults;
@@ -26,6 +24,7 @@ import org.apache.camel.component.sql.SqlComponent;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.component.sql.SqlOutputType;
 import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ProcessorDefinitionHelper;
 import org.apache.camel.model.SetBodyDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.ToDefinition;
@@ -46,7 +45,6 @@ record EndpointCheck(
     DataSource dataSource,
     Connection database,
     List<Finding> findings,
-    List<Finding> warnings,
     List<Statement> statements) {
 
   private static final Pattern SECOND_STATEMENT =
@@ -88,9 +86,8 @@ record EndpointCheck(
       return;
     }
     if (component.startsWith("http")
-        && StrictMode.isOn(camel)
         && !uri.contains("httpMethod=")
-        && sets(Steps.sequence(step).stream(), "CamelHttpQuery")
+        && sets(preparing(step), "CamelHttpQuery")
         && !sets(preparing(step), "CamelHttpMethod")) {
       findings.add(
           Finding.at(
@@ -129,7 +126,7 @@ record EndpointCheck(
       checkBody(step, '?', jdbc.isUseHeadersAsParameters());
       configure(jdbc);
     } else if (endpoint instanceof HttpEndpoint http) {
-      warnings.addAll(HttpOptionCheck.notes(step, uri, http));
+      findings.addAll(HttpOptionCheck.check(step, uri, http));
     } else if (endpoint instanceof MicrometerEndpoint meter) {
       Meters.check(step, meter);
     } else if (endpoint instanceof SqlEndpoint sql) {
@@ -142,16 +139,14 @@ record EndpointCheck(
   }
 
   private static boolean sets(Stream<ProcessorDefinition<?>> steps, String header) {
-    return steps.anyMatch(
-        step -> step instanceof SetHeaderDefinition set && header.equals(set.getName()));
+    return steps.flatMap(step -> Steps.headers(step).stream()).anyMatch(set -> header.equalsIgnoreCase(set.getName()));
   }
 
-  /** Returns the steps directly before a request, because a method applies to one request only. */
-  private static Stream<ProcessorDefinition<?>> preparing(ProcessorDefinition<?> request) {
+  /** Returns the steps since the last request, because a query and a method apply to only one. */
+  private Stream<ProcessorDefinition<?>> preparing(ProcessorDefinition<?> request) {
     List<ProcessorDefinition<?>> steps = Steps.sequence(request);
-    return Lists.reverse(steps.subList(0, steps.indexOf(request))).stream()
-        .takeWhile(
-            step -> step.getOutputs().isEmpty() && !step.getShortName().matches("to|enrich"));
+    return Lists.reverse(Steps.withNested(steps.subList(0, steps.indexOf(request)))).stream()
+        .takeWhile(step -> !Steps.name(Steps.uri(step), camel).startsWith("http"));
   }
 
   private void checkLookup(ProcessorDefinition<?> step, SqlEndpoint sql) {
@@ -180,13 +175,15 @@ record EndpointCheck(
               step,
               "a call may be repeated, so it only reads, with one SELECT in each step",
               "Write to the database in handle.camel.yaml."));
-    } else if (sql.getOutputHeader() == null && sql.getQuery().contains("variable.request[body]")) {
-      warnings.add(
+    } else if (sql.getOutputHeader() == null
+        && sql.getQuery().contains("variable.request[body]")
+        && Steps.of(List.of(ProcessorDefinitionHelper.getRoute(step))).stream()
+            .noneMatch(other -> AddedStepCheck.names(other).contains("variable.request"))) {
+      findings.add(
           Finding.at(
-                  step,
-                  "only a statement with `outputHeader` can read the request",
-                  "Add `?outputHeader=NAME`, with the header that it fills.")
-              .asNoteInEveryEdition());
+              step,
+              "only a statement with `outputHeader` can read the request",
+              "Add `?outputHeader=NAME`, with the header that it fills."));
     }
   }
 
@@ -204,7 +201,7 @@ record EndpointCheck(
       StepResults.noticeRows(sql);
     }
     SqlParameterBinder binder = new SqlParameterBinder('#');
-    if (sql.isBatch() && Edition.includes(camel, Edition.V0_10)) {
+    if (sql.isBatch()) {
       binder.requireList();
     }
     sql.setPrepareStatementStrategy(binder);
@@ -271,11 +268,10 @@ record EndpointCheck(
       checkBody(step, '#', true);
     } else {
       Statement statement = Statement.of(sql.getQuery(), camel, step);
-      findings.addAll(statement.checkBrackets(camel));
+      findings.addAll(statement.checkBrackets());
       findings.addAll(statement.checkValues());
       findings.addAll(statement.check(database));
-      warnings.addAll(statement.warnings());
-      warnings.addAll(statement.quotedSettings(camel));
+      findings.addAll(statement.quotedSettings(camel));
       statements.add(statement);
       // Make the endpoint run exactly the SQL text that was just checked.
       sql.setQuery(statement.placeholders().sql());

@@ -1,11 +1,11 @@
 package io.twinbox.handler;
 
+import org.apache.camel.model.UnmarshalDefinition;
+import org.apache.camel.model.dataformat.JsonDataFormat;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
-import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
-import io.twinbox.handler.camel.StrictMode;
 import io.twinbox.handler.parameters.SqlParameters.Placeholder;
 import io.twinbox.handler.template.Names;
 import java.util.ArrayList;
@@ -15,16 +15,12 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.ProcessorDefinition;
-import org.apache.camel.model.SplitDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.SimpleExpression;
 import org.apache.camel.model.language.TokenizerExpression;
 
-/**
- * Finds expressions that would run a message's text, which are refused, and expressions with a
- * surprising result, which {@code check} warns about.
- */
+/** Finds expressions that would run a message's text, or that do not mean what they seem to. */
 final class ExpressionCheck {
 
   /**
@@ -39,10 +35,6 @@ final class ExpressionCheck {
     /** Replaces the words that the patterns below use for the parts of an expression. */
     private static String expand(String pattern) {
       return pattern
-          .replace("CONVERSION", "START(?:\\w+As|convertTo)\\((?:ARGUMENT,)?\\s*['\"]?")
-          .replace("COUNT", "\\.(?:size|length)(?:\\(\\))?}")
-          .replace("FLOAT", "(?:java.lang.)?[Ff]loat")
-          .replace("WHOLE", "(?:java.\\w+.)?(?:int|long|short|Integer|Long|Short|BigInteger)")
           .replace("ARGUMENT", "(?:FUNCTION|'[^']*'|\"[^\"]*\"|[^{},])*+")
           .replace("ONLY_DATA", "(?=(?:[^{}]*START)*?[^{}]*DATA)(?:FUNCTION|[./_-])++")
           .replace("FUNCTION", Names.FUNCTION)
@@ -53,11 +45,6 @@ final class ExpressionCheck {
 
   private static final String RUNS_TEXT =
       "whoever writes a text in the message could use this step to read any secret, because ";
-
-  private static final String DROPS_DECIMALS =
-      "this conversion drops decimals, so 100.75 becomes 100";
-  private static final String KEEP_DECIMALS =
-      "Write ${minorUnits(${body[quantity]}, 0)}, which rejects decimals.";
 
   private static final List<Rule> REFUSED =
       List.of(
@@ -101,7 +88,7 @@ final class ExpressionCheck {
               "simple",
               "DATA(?:[^{}()\\[?]|\\[[^\\]]*])*?(?:\\*|\\s[/+%-]\\s)[^{}?]*}|^(?=DATA)FUNCTION(?:\\s*\\*\\s*|\\s\\+\\s)(?:[\\d.]+|FUNCTION)$",
               "`simple` does not calculate, so the result is null or a text",
-              "Calculate in SQL. For cents, write ${minorUnits(${body[total]}, EUR)}."),
+              "Calculate in SQL. For cents, write ${minorUnits(${body[total]}, EUR)}. To print the sign, write ${val(+)}."),
           new Rule(
               "simple",
               "START(?:replace|substring(?:After|Before|Between)?|contains|split|join|setHeader|setVariable|(?:list|map)(?:Add|Remove))\\((?:ARGUMENT,)+?\\s+[^\\s,)]",
@@ -111,7 +98,7 @@ final class ExpressionCheck {
               "simple",
               "\\s\\?:\\s+['\"]?(?:-?[\\d.]*[1-9][\\d.]*|true)(?![\\w-])",
               "`?:` also replaces 0 and false with the default",
-              "Write ${iif(${body[rate]} != null,${body[rate]},19)}."),
+              "Write ${iif(${body[rate]} != null,${body[rate]},19)}. To replace 0 too, test `> 0` instead."),
           new Rule(
               "simple",
               "\\s\\|\\|\\s+START.*\\s&&\\s+START",
@@ -124,16 +111,6 @@ final class ExpressionCheck {
               "Leave them out: ${iif(${body[total]} > 0,charge,refund)}."),
           new Rule(
               "simple",
-              "START(?:int|integer|long):(?:body|header|variable|exchangeProperty)|STARTconvertTo\\((?:ARGUMENT,)?\\s*(?:int|long|Integer|Long)\\)",
-              DROPS_DECIMALS,
-              KEEP_DECIMALS),
-          new Rule(
-              "resultType=(java.lang.)?(int|long|Integer|Long)",
-              "^START(?:body|header|variable|exchangeProperty)(?![^{}]*COUNT)",
-              DROPS_DECIMALS,
-              KEEP_DECIMALS),
-          new Rule(
-              "simple",
               "START"
                   + upTo(
                       "FUNCTION|[^{}?]",
@@ -144,35 +121,25 @@ final class ExpressionCheck {
               "simple",
               "(?:STARTsplit\\((?:ARGUMENT,)?|\\.split\\()\\s*['\"]?[|.]+['\"]?\\)",
               "the separator is a regular expression, in which `|` and `.` have a special meaning",
-              "Write [|] or [.]."));
-
-  private static final String ROUNDS =
-      "a Float keeps only seven digits, so 131072.01 becomes 131072.02";
-  private static final String KEEP_DIGITS = "Leave the type out, or write java.math.BigDecimal.";
-
-  /** Twinbox 0.10.0 accepted these conversions without a warning, so they get only a note. */
-  private static final List<Rule> INEXACT =
-      List.of(
-          new Rule("simple", "CONVERSIONFLOAT['\"]?\\s*\\)", ROUNDS, KEEP_DIGITS),
-          new Rule(Rule.expand("type=FLOAT"), "", ROUNDS, KEEP_DIGITS),
-          new Rule("simple", "CONVERSIONWHOLE['\"]?\\s*\\)", DROPS_DECIMALS, KEEP_DECIMALS),
+              "Write [|] or [.]."),
           new Rule(
-              Rule.expand("type=WHOLE"), "^DATA(?![^{}]*COUNT)", DROPS_DECIMALS, KEEP_DECIMALS));
+              "unmarshalType",
+              "^java.\\w+.(Float|Short|Integer|Long|BigInteger)$",
+              "this type can drop digits of the number",
+              "Leave it out. To get that type, add `convertBodyTo`, which fails instead."));
 
   private static final Pattern ONLY_DATA = Pattern.compile(Rule.expand("ONLY_DATA"));
 
   private final CamelContext camel;
   private final List<Finding> mistakes;
-  private final List<Finding> warnings;
 
   /** The expressions that the routes assign to each variable and property. */
   private final Multimap<String, String> assigned = LinkedHashMultimap.create();
 
-  ExpressionCheck(
-      CamelContext camel, ReachableRoutes part, List<Finding> mistakes, List<Finding> warnings) {
+  ExpressionCheck(CamelContext camel, ReachableRoutes part, List<Finding> mistakes) {
     this.camel = camel;
     this.mistakes = mistakes;
-    this.warnings = warnings;
+
     for (ProcessorDefinition<?> step : Steps.of(part.routes())) {
       Steps.assignments(step).forEach((name, value) -> assigned.put(name, origin(value)));
       if (step instanceof ToDefinition to && to.getVariableReceive() != null) {
@@ -201,35 +168,23 @@ final class ExpressionCheck {
       check(value.getLanguage(), Steps.text(value), at);
       if (value instanceof SimpleExpression simple) {
         check("true".equals(simple.getNested()) ? "nested" : "", Steps.text(value), at);
-        check("resultType=" + simple.getResultTypeName(), Steps.text(value), at);
+
       } else if (value instanceof TokenizerExpression tokenize && tokenize.getToken() != null) {
         check("simple", "${split(%s)}".formatted(tokenize.getToken()), at);
       }
     }
-    Steps.conversions(step).forEach((type, value) -> check("type=" + type, value, at));
-    Steps.assignments(step).forEach((name, value) -> check(name, origin(value), at));
-    if (step instanceof SplitDefinition) {
-      noteChange("this `split` finds no list", at);
+
+    if (step instanceof UnmarshalDefinition parse && parse.getDataFormatType() instanceof JsonDataFormat json) {
+      check("unmarshalType", Objects.toString(json.getUnmarshalTypeName(), ""), at);
     }
+    Steps.assignments(step).forEach((name, value) -> check(name, origin(value), at));
   }
 
   void check(Statement statement) {
     for (Placeholder value : statement.placeholders().all()) {
       BiFunction<String, String, Finding> at =
           (problem, remedy) -> statement.at(value.start(), problem, remedy);
-      String text = Objects.toString(value.name(), "");
-      check("simple", text, at);
-      if (text.matches("\\$\\{(body\\[|header|variable\\.(?!re(quest|sponse))).*")) {
-        noteChange(text + " is missing", at);
-      }
-    }
-  }
-
-  private void noteChange(String condition, BiFunction<String, String, Finding> at) {
-    if (StrictMode.isOn(camel) && !Edition.includes(camel, Edition.V0_10)) {
-      String change = "with twinbox.edition=0.10, the message fails if " + condition;
-      String remedy = "If that is expected, put ${optional(…)} around the value.";
-      warnings.add(at.apply(change, remedy).asNoteInEveryEdition());
+      check("simple", Objects.toString(value.name(), ""), at);
     }
   }
 
@@ -242,13 +197,7 @@ final class ExpressionCheck {
       }
     }
     mistakes.addAll(find(REFUSED, kind, expanded, at));
-    if (StrictMode.isOn(camel)) {
-      find(SURPRISING, kind, camel.resolvePropertyPlaceholders(text), at)
-          .forEach(warning -> warnings.add(warning.asNoteBefore(Edition.V0_10)));
-      find(INEXACT, kind, text, at).stream()
-          .filter(note -> !warnings.contains(note.asNoteBefore(Edition.V0_10)))
-          .forEach(note -> warnings.add(note.asNoteInEveryEdition()));
-    }
+    mistakes.addAll(find(SURPRISING, kind, camel.resolvePropertyPlaceholders(text), at));
   }
 
   private static List<Finding> find(

@@ -3,6 +3,7 @@ package io.twinbox.handler;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.handler.camel.Steps;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.apache.camel.CamelContext;
 import org.apache.camel.model.RouteDefinition;
 
 /** A folder's route files besides the handler, the call and copies of built-in routes. */
-final class FurtherFiles {
+public final class FurtherFiles {
 
   final List<ParsedFile> parsed = new ArrayList<>();
 
@@ -38,41 +39,33 @@ final class FurtherFiles {
         .toList();
   }
 
-  List<Finding> unused(List<ParsedFile> usedFiles, List<RouteDefinition> usedRoutes) {
+  /**
+   * Reports the routes that nothing reaches. Plain Camel would not run one that starts at {@code
+   * direct:} either, so that is only a warning.
+   */
+  List<Finding> unused(List<RouteDefinition> used, CamelContext camel) {
     List<Finding> warnings = new ArrayList<>();
     for (ParsedFile file : parsed) {
-      if (!usedFiles.contains(file)) {
-        warnings.add(unused(file.path()));
-        continue;
-      }
       for (RouteDefinition route : file.routes()) {
-        if (!usedRoutes.contains(route)) {
-          warnings.add(
-              Finding.at(
-                  route.getInput(),
-                  "neither the handler nor the call reaches this route, so it is not started",
-                  "Send to it with `to: direct:NAME`, or remove it."));
+        if (!used.contains(route)) {
+          (Steps.entry(route, camel).startsWith("direct:") ? warnings : mistakes)
+              .add(
+                  Finding.at(
+                      route.getInput(),
+                      "neither the handler nor the call reaches this route, so it does not run",
+                      "Start it at `direct:NAME` and send to it with `to`, or remove it."));
         }
       }
     }
     return warnings;
   }
 
-  static boolean isNamedLikeBuiltIn(Path file) {
-    return RouteLoader.isOwn(Folders.name(file).split("\\.")[0]);
-  }
-
-  static Finding unused(Path file) {
-    return isNamedLikeBuiltIn(file)
-        ? new Finding(
-            file.toString(),
-            1,
-            "this file is not used, because a copy of a built-in route needs the name and the note that `twinbox edit-route` gives it",
-            "Move it away, run `twinbox edit-route ROUTE FOLDER`, and add your steps to the new file (docs/edit-built-in-routes.md).")
-        : new Finding(
-            file.toString(),
-            1,
-            "neither a handler nor a call reaches a route of this file, so it is not used",
-            "Start its routes at `direct:NAME` and send to them with `to`, or remove the file.");
+  /** Reports the route files of a folder that has no handler to run them. */
+  public static List<Finding> withoutHandler(Path dir) {
+    String problem = "this file would not be used, because the folder has no handle.camel.yaml";
+    String remedy = "Move it to a consumer's folder, or remove it.";
+    return Folders.hasHandler(dir)
+        ? List.of()
+        : in(dir).stream().map(file -> new Finding(file.toString(), 1, problem, remedy)).toList();
   }
 }

@@ -1,6 +1,5 @@
 package io.twinbox.handler;
 
-import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.handler.camel.Steps;
@@ -31,7 +30,7 @@ class HandlerGuard {
   private final CamelContext camel;
   private final DataSource dataSource;
   private final Connection database;
-  private final List<Finding> warnings = new ArrayList<>();
+
   final List<Statement> statements = new ArrayList<>();
 
   /**
@@ -73,20 +72,12 @@ class HandlerGuard {
       DynamicPaths.rewrite(camel, Steps.of(routes));
     }
     checkSteps(part, Steps.of(routes), entries, findings);
-    for (Finding stop : StopCheck.below("split|multicast", part, camel)) {
-      if (Edition.includes(camel, Edition.V0_10)) {
-        findings.add(stop);
-      } else {
-        warnings.add(stop.asNoteInEveryEdition());
-      }
-    }
-    StopCheck.below("loop", part, camel)
-        .forEach(stop -> warnings.add(stop.asNoteBefore(Edition.V0_10)));
+    findings.addAll(StopCheck.find(part, camel));
     if (findings.isEmpty() && kind == RouteFile.CALL) {
       HttpSteps.prepare(camel, routes);
     }
     if (findings.isEmpty()) {
-      RequiredValues.addTo(camel, Steps.of(routes), kind == RouteFile.CALL);
+      RequiredValues.addTo(camel, Steps.of(routes));
     }
     return CamelErrors.withoutSecrets(camel, findings);
   }
@@ -97,15 +88,14 @@ class HandlerGuard {
       Set<String> entries,
       List<Finding> findings) {
     EndpointCheck endpoints =
-        new EndpointCheck(
-            kind, camel, entries, dataSource, database, findings, warnings, statements);
+        new EndpointCheck(kind, camel, entries, dataSource, database, findings, statements);
     StepCheck steps = new StepCheck(camel, endpoints, findings);
-    ExpressionCheck expressions = new ExpressionCheck(camel, part, findings, warnings);
+    ExpressionCheck expressions = new ExpressionCheck(camel, part, findings);
     for (ProcessorDefinition<?> step : checked) {
       try {
         SecretUses secrets = new SecretUses(camel, step);
         secrets.protectUri();
-        new TemplateFiles(camel, step, warnings).inline();
+        new TemplateFiles(camel, step, findings).inline();
         secrets.checkExpressions(kind);
         steps.check(step);
         expressions.check(step);
@@ -131,11 +121,6 @@ class HandlerGuard {
     return problem.matches("Unexpected token [=!<>].*")
         ? "Put spaces around the operator."
         : "Correct the step.";
-  }
-
-  /** Returns what is probably a mistake, but may be right. */
-  List<Finding> warnings() {
-    return warnings;
   }
 
   private void check(RouteDefinition route, CamelContext camel, List<Finding> findings) {

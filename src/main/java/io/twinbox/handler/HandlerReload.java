@@ -109,7 +109,7 @@ class HandlerReload implements CamelContextConfiguration, AutoCloseable {
         TopicCamel.create(settings, dataSource, new ApplicationContextBeanRepository(beans));
     found.addAll(
         TopicCheck.checkRoutes(
-            trial, topicDir, dataSource, warning -> {}, used -> {}, folder -> {}));
+            trial, topicDir, dataSource, folder -> true, new TopicCheck.Listener() {}));
     if (found.isEmpty()) {
       try {
         loader.loadConsumer(camel);

@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.SettingNames;
 import io.twinbox.errors.Finding;
 import java.util.List;
 import java.util.Objects;
@@ -7,12 +8,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.camel.LineNumberAware;
 import org.apache.camel.component.http.HttpEndpoint;
+import org.apache.camel.component.http.HttpEndpointUriFactory;
 
 /** Finds options of an HTTP step that Camel would silently ignore or send to the service. */
 final class HttpOptionCheck {
 
-  private static final Pattern MEANT_AS_OPTION =
-      Pattern.compile("(?i)(?:^|&)((?:o?auth(?!or)|proxy|ssl|finalStatus)[a-z0-9]*)=");
+  /** Matches the beginnings of the options for credentials, proxies and final statuses. */
+  private static final String LIKE_AN_OPTION = "(?i)(o?auth(?!or)|proxy|ssl|finalStatus)[a-z0-9]*";
+
+  private static final Pattern NAME = Pattern.compile("(?:^|&)([a-zA-Z0-9]+)=");
 
   private static final List<List<String>> TOGETHER =
       List.of(
@@ -21,18 +25,19 @@ final class HttpOptionCheck {
 
   private HttpOptionCheck() {}
 
-  static List<Finding> notes(LineNumberAware step, String uri, HttpEndpoint endpoint) {
+  static List<Finding> check(LineNumberAware step, String uri, HttpEndpoint endpoint) {
     Stream<Finding> unknown =
-        MEANT_AS_OPTION
-            .matcher(Objects.toString(endpoint.getHttpUri().getRawQuery(), ""))
+        NAME.matcher(Objects.toString(endpoint.getHttpUri().getRawQuery(), ""))
             .results()
+            .map(name -> name.group(1))
+            .filter(name -> name.matches(LIKE_AN_OPTION) || isMisspelt(name))
             .map(
                 name ->
                     Finding.at(
                         step,
-                        "`%s` is not an option, so its value is sent to the service in the URL"
-                            .formatted(name.group(1)),
-                        "If you meant an option, correct its name (docs/connect-to-a-service.md)."));
+                        "`%s` is not an option, so its value would be sent to the service in the URL"
+                            .formatted(name),
+                        "Correct its name (docs/connect-to-a-service.md). If the service expects it in the URL, set the query string in the header CamelHttpQuery."));
     Stream<Finding> incomplete =
         TOGETHER.stream()
             .filter(
@@ -45,6 +50,13 @@ final class HttpOptionCheck {
                         step,
                         "the options %s work only together".formatted(String.join(" and ", names)),
                         "Add what is missing."));
-    return Stream.concat(unknown, incomplete).map(Finding::asNoteInEveryEdition).toList();
+    return Stream.concat(unknown, incomplete).toList();
+  }
+
+  /** Short names are left out, because a service's own parameters often resemble them. */
+  private static boolean isMisspelt(String name) {
+    return name.length() > 8
+        && new HttpEndpointUriFactory()
+            .propertyNames().stream().anyMatch(option -> SettingNames.distance(name, option) <= 2);
   }
 }

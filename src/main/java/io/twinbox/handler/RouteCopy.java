@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.NamedNode;
@@ -131,11 +130,10 @@ public final class RouteCopy {
     mistakes.sort(Comparator.comparing(Finding::line));
     throwIfAny(CamelErrors.withoutSecrets(camel, mistakes));
     if (route == EditableRoute.APPLY) {
-      RequiredValues.addTo(
-          camel, added.stream().filter(step -> !onlyObserves(step)).toList(), false);
+      RequiredValues.addTo(camel, added.stream().filter(step -> !onlyObserves(step)).toList());
     }
     statements.addAll(guard.statements);
-    return Stream.concat(limits.notes.stream().distinct(), guard.warnings().stream()).toList();
+    return limits.warnings.stream().distinct().toList();
   }
 
   /** Has Camel build the added steps without the original, which needs a whole process. */

@@ -4,7 +4,6 @@ import io.twinbox.config.Secrets;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
-import io.twinbox.files.MisnamedFiles;
 import io.twinbox.handler.camel.RouteSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,13 +48,8 @@ public class RouteLoader implements CamelContextConfiguration {
     boolean consumes = properties.routes().contains("consume");
     if (consumes) {
       TopicCamel.setUpForConsumer(camel, settings, dataSource);
-    } else {
-      FurtherFiles.in(properties.topicDir()).stream()
-          .filter(FurtherFiles::isNamedLikeBuiltIn)
-          .forEach(file -> LOG.warn("{}", FurtherFiles.unused(file)));
-      if (!EditableRoute.copiedInto(properties.topicDir()).isEmpty()) {
-        TopicCamel.setUpForOwnSteps(camel, settings);
-      }
+    } else if (!EditableRoute.copiedInto(properties.topicDir()).isEmpty()) {
+      TopicCamel.setUpForOwnSteps(camel, settings);
     }
     for (String set : properties.routes()) {
       for (String file : files(set, "*")) {
@@ -67,7 +61,7 @@ public class RouteLoader implements CamelContextConfiguration {
       skipMapConversion(camel, body);
     }
     if (consumes) {
-      MisnamedFiles.in(properties.topicDir()).forEach(warning -> LOG.warn("{}", warning));
+
       loadConsumer(camel);
     }
   }

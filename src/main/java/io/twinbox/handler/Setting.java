@@ -1,6 +1,6 @@
 package io.twinbox.handler;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.TopicFile;
@@ -43,12 +43,12 @@ public record Setting(String name, Path file, int line) {
         file.toString(),
         line,
         "The setting %s is missing".formatted(name),
-        name.equals(Edition.PROVIDER) && !Edition.hasOwnVariables(settings)
+        name.equals(OwnVariables.PROVIDER) && !OwnVariables.areRead(settings)
             ? "Set it in topic.properties. If it is set there, a variable for it is empty."
             : "Set the environment variable %s, or mount a file (docs/call-an-external-service.md)."
                 .formatted(
-                    Edition.hasOwnVariables(settings)
-                        ? Edition.ownVariable(settings, name)
+                    OwnVariables.areRead(settings)
+                        ? OwnVariables.name(settings, name)
                         : SettingNames.variable(name)));
   }
 }

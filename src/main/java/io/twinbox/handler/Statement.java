@@ -1,6 +1,5 @@
 package io.twinbox.handler;
 
-import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Invisible;
 import io.twinbox.files.SqlText;
@@ -20,7 +19,6 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.LineNumberAware;
 import org.apache.camel.support.ResourceHelper;
@@ -131,6 +129,7 @@ public record Statement(
         "`%s` records which messages were applied; a change to it loses or repeats messages",
         "Write to one of your own tables.",
         findings);
+    findings.addAll(eventsWithoutKey());
     if (findings.isEmpty() && database != null) {
       checkTypes(database, findings);
     }
@@ -173,29 +172,28 @@ public record Statement(
                     .getPropertiesComponent()
                     .resolveProperty(use.group().replaceAll("[{}]", ""))
                     .isPresent())
-        .map(
-            use -> at(use.start(), SETTING_PROBLEM.formatted(use.group()), SETTING_REMEDY).asNote())
+        .map(use -> at(use.start(), SETTING_PROBLEM.formatted(use.group()), SETTING_REMEDY))
         .toList();
   }
 
-  public List<Finding> eventsWithoutKey() {
+  private List<Finding> eventsWithoutKey() {
     String problem = "this event has no event key, so it can be applied twice after a restore";
     String remedy = "Pass one that identifies it, such as `event_key => :#order_id || '/shipped'`.";
     List<Finding> findings = new ArrayList<>();
     for (Matcher put = OUTBOX_PUT.matcher(text.code()); put.find(); ) {
       String arguments = SqlText.withoutBrackets(text.code().substring(put.end()));
       if (!EVENT_KEY.matcher(arguments).lookingAt()) {
-        findings.add(at(put.start(), problem, remedy).asNoteBefore(Edition.V0_9));
+        findings.add(at(put.start(), problem, remedy));
       }
     }
     return findings;
   }
 
-  List<Finding> checkBrackets(CamelContext camel) {
+  List<Finding> checkBrackets() {
     List<Finding> findings = new ArrayList<>();
     for (SqlParameters.Placeholder value : placeholders.all()) {
       try {
-        Brackets.requirePairs(camel, value.name());
+        Brackets.requirePairs(value.name());
       } catch (IllegalArgumentException e) {
         findings.add(at(value.start(), e.getMessage(), "Add it."));
       }
@@ -290,19 +288,6 @@ public record Statement(
       }
     }
     report(types.error(), findings);
-  }
-
-  /** Finds two parameters that are compared: as numbers if they can be, and otherwise as text. */
-  List<Finding> warnings() {
-    return IntStream.range(0, placeholders.all().size())
-        .filter(placeholders::isOrderedWithoutType)
-        .mapToObj(
-            i ->
-                needsCast(
-                    i,
-                    "`%s` is compared as text unless both values are numbers, which is wrong for times with zones",
-                    "numeric"))
-        .toList();
   }
 
   private Finding needsCast(int i, String problem, String type) {

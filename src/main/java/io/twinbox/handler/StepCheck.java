@@ -112,7 +112,7 @@ final class StepCheck {
     if (findings.isEmpty()
         && camel.getEndpoint(uri) instanceof SqlEndpoint sql
         && !sql.isUseMessageBodyForSql()) {
-      camel.getComponent("sql", CheckedUpdates.class).watch(step, sql, endpoints.warnings());
+      camel.getComponent("sql", CheckedUpdates.class).watch(step, sql, findings);
     }
   }
 
@@ -140,7 +140,7 @@ final class StepCheck {
           .getClassResolver()
           .resolveMandatoryClass(CamelContextHelper.parseText(camel, bean.getBeanType()));
     } else if (step instanceof LogDefinition log) {
-      Brackets.requirePairs(camel, log.getMessage());
+      Brackets.requirePairs(log.getMessage());
     } else if (step instanceof ChoiceDefinition choice) {
       for (WhenDefinition when : choice.getWhenClauses()) {
         when.getExpression().createPredicate(camel);

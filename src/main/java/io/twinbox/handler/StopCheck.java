@@ -4,6 +4,7 @@ import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
 import java.util.List;
 import org.apache.camel.CamelContext;
+import org.apache.camel.model.LoopDefinition;
 import org.apache.camel.model.StopDefinition;
 
 /**
@@ -15,9 +16,9 @@ final class StopCheck {
 
   private StopCheck() {}
 
-  static List<Finding> below(String steps, ReachableRoutes part, CamelContext camel) {
+  static List<Finding> find(ReachableRoutes part, CamelContext camel) {
     return Steps.of(part.routes()).stream()
-        .filter(step -> step.getShortName().matches(steps))
+        .filter(step -> step.getShortName().matches("split|multicast|loop"))
         .flatMap(
             parent ->
                 part.below(parent, camel).stream()
@@ -28,7 +29,10 @@ final class StopCheck {
                                 stop,
                                 "this `stop` also skips the remaining parts of the `%s` and all steps after it, and the message counts as applied"
                                     .formatted(parent.getShortName()),
-                                "To skip one part, put its steps into a `filter`, as in `filter: {simple: \"${body[amount]} != 0\", steps: […]}`.")))
+                                "To skip one part, put its steps into a `filter`, as in `filter: {simple: \"${body[amount]} != 0\", steps: […]}`."
+                                    + (parent instanceof LoopDefinition
+                                        ? " To end the loop early, give it a condition and `doWhile: true`."
+                                        : ""))))
         .distinct()
         .toList();
   }

@@ -30,7 +30,7 @@ import org.apache.camel.support.ResourceHelper;
  * Replaces each {@code resource:file:…} in a step with the file's text, so that a template file is
  * checked, escaped and evaluated exactly like an inline template.
  */
-record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Finding> warnings) {
+record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Finding> mistakes) {
 
   private static final Pattern BRACES = Pattern.compile("\\{\\{[^{}\\\\]*}}|\\\\?(\\{\\{|}})");
   private static final Pattern ARITHMETIC =
@@ -49,20 +49,19 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     for (ExpressionDefinition expression : Steps.expressions(step)) {
       expression.setExpression(text(expression.getExpression(), expression.getLanguage()));
       if ("simple".equals(expression.getLanguage())) {
-        noteArithmetic(Steps.text(expression));
+        checkArithmetic(Steps.text(expression));
       }
     }
   }
 
-  private void noteArithmetic(String text) {
+  private void checkArithmetic(String text) {
     Matcher use = ARITHMETIC.matcher(text);
-    // Do not warn if the whole text is like `${header.n}++`, because that increment is intended.
+    // Accept a whole text like `${header.n}++`, because that increment is intended.
     if (use.find() && (use.group().contains("body") || !use.group().equals(text))) {
       String problem = "Camel treats `%s` as arithmetic, and changes the number by 1";
       String remedy = "To print the two signs, write ${val(%s)}.";
-      warnings.add(
-          Finding.at(step, problem.formatted(use.group()), remedy.formatted(use.group(1)))
-              .asNote());
+      mistakes.add(
+          Finding.at(step, problem.formatted(use.group()), remedy.formatted(use.group(1))));
     }
   }
 
@@ -108,11 +107,11 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
     String file = name.group(1);
     if (LanguageSupport.hasSimpleFunction(file)) {
-      warnings.add(
+      mistakes.add(
           Finding.at(
               step,
               "the message chooses this file, so it is not checked, and values in it may stay unescaped",
-              "Use `choice`, with one file in each branch."));
+              "Use `choice`, with one file in each branch. If the file is not a template, read it with ${load(file:…)}."));
       return written;
     }
     Resource resource = ResourceHelper.resolveResource(camel, file);
@@ -121,7 +120,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
           Finding.at(step, file + " does not exist", "Create it or correct its name."));
     }
     try (InputStream in = resource.getInputStream()) {
-      String text = keepUnknownPlaceholders(file, TopicFile.read(file, in));
+      String text = keepEscapedBraces(file, TopicFile.read(file, in));
       if (language.equals("simple")) {
         new SecretUses(camel, step).checkTemplate(text);
         check(file, camel.resolvePropertyPlaceholders(text));
@@ -131,10 +130,9 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
   }
 
   /**
-   * Leaves {{name}} in a template file as literal text if there is no such setting. It may be meant
-   * for the external service, and such files worked in Twinbox 0.5.0.
+   * Keeps escaped and unpaired braces as literal text, and refuses a {{name}} that is no setting.
    */
-  private String keepUnknownPlaceholders(String file, String text) {
+  private String keepEscapedBraces(String file, String text) {
     if (resolves(text)) {
       return text;
     }
@@ -146,23 +144,18 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
         .matcher(text)
         .replaceAll(
             use -> {
-              String literal = use.group(1) == null ? use.group() : use.group(1);
-              if (use.group(1) == null) {
-                if (resolves(literal)) {
-                  return "$0";
-                }
-                warnings.add(
-                    new Finding(
-                        file,
-                        Finding.line(text, use.start()),
-                        literal + " is not a setting, so it stays as it is",
-                        "If you want that, put a backslash before {{ and }}."));
+              if (use.group(1) != null) {
+                return "{{twinbox-%s?nested=false}}"
+                    .formatted(use.group(1).equals("{{") ? "open" : "close");
               }
-              return Matcher.quoteReplacement(
-                  literal
-                      .replace("}}", "\0")
-                      .replace("{{", "{{twinbox-open?nested=false}}")
-                      .replace("\0", "{{twinbox-close?nested=false}}"));
+              if (!resolves(use.group())) {
+                throw new StartupException(
+                    file,
+                    Finding.line(text, use.start()),
+                    use.group() + " is not a setting",
+                    "Set it in topic.properties. To send it as it is, put a backslash before {{ and }}.");
+              }
+              return "$0";
             });
   }
 
@@ -185,7 +178,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
       throw new StartupException(file, line, Causes.describe(e), "Correct the template.");
     }
     if (file.matches("(?i).*\\.html?") && !Html.is(text)) {
-      warnings.add(
+      mistakes.add(
           new Finding(
               file,
               1,

@@ -1,11 +1,11 @@
 package io.twinbox.handler;
 
-import io.twinbox.config.Edition;
 import io.twinbox.config.Secrets;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.UriPath;
 import io.twinbox.files.Snapshot;
+import io.twinbox.handler.camel.ExactNumbers;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.VariableNames;
 import io.twinbox.handler.request.HttpSteps;
@@ -78,7 +78,7 @@ public final class TopicCamel {
 
   /** Prepares Camel for steps that a project has written. */
   static void setUpForOwnSteps(CamelContext camel, Environment settings) {
-    Edition.addTo(camel, settings);
+    ExactNumbers.addTo(camel);
     Secrets.addTo(camel, settings);
     VariableNames.allowColons(camel);
     camel.getRegistry().bind("micrometer-component", new Meters());

@@ -3,7 +3,7 @@ package io.twinbox.operate;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
 import java.util.Collection;
@@ -57,7 +57,7 @@ public class Console {
             "consumer",
             environment.getProperty("twinbox.consumer", ""),
             "takesRequests",
-            Edition.hasOwnVariables(environment),
+            OwnVariables.areRead(environment),
             "viewOnly",
             Viewer.isCurrentUser(),
             "showPayloads",

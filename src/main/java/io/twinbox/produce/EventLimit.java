@@ -1,7 +1,6 @@
 package io.twinbox.produce;
 
 import io.twinbox.config.ConditionalOnRouteSet;
-import io.twinbox.config.Edition;
 import io.twinbox.database.Pause;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Causes;
@@ -9,6 +8,7 @@ import java.sql.Connection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.camel.Handler;
 import org.apache.camel.Variable;
 import org.slf4j.Logger;
@@ -102,8 +102,7 @@ public class EventLimit {
   }
 
   public static long ofBackfill(Environment settings) {
-    Long limit = settings.getProperty(SETTING, Long.class);
-    return limit != null && Edition.includes(settings, Edition.V0_9) ? limit : Long.MAX_VALUE;
+    return Objects.requireNonNullElse(settings.getProperty(SETTING, Long.class), Long.MAX_VALUE);
   }
 
   /** Returns how many events the earlier steps and attempts of a backfill have emitted. */

@@ -3,15 +3,12 @@ package io.twinbox.produce;
 import com.google.cloud.bigquery.Field;
 import com.google.cloud.bigquery.FieldValue;
 import com.google.cloud.bigquery.StandardSQLTypeName;
-import io.twinbox.produce.query.RowLimit;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,23 +20,11 @@ public final class Pages implements Iterator<Map<String, Object>> {
   private final ReadAhead pages;
   private final List<String> names;
   private final Progress progress;
-  private RowLimit limit;
-  private Supplier<RowLimit> limits;
-  private Consumer<RowLimit> atEnd = last -> {};
 
   Pages(ReadAhead pages, List<String> names, Progress progress) {
     this.pages = pages;
     this.names = names;
     this.progress = progress;
-  }
-
-  /**
-   * @param atEnd runs when the last page has been used, and may throw
-   */
-  void limit(Supplier<RowLimit> limits, Consumer<RowLimit> atEnd) {
-    this.limits = limits;
-    this.limit = limits.get();
-    this.atEnd = atEnd;
   }
 
   long totalRows() {
@@ -48,16 +33,12 @@ public final class Pages implements Iterator<Map<String, Object>> {
 
   /** Returns the same rows, to be counted before these are used. */
   Pages copy(Progress progress) {
-    Pages copy = new Pages(pages.again(), names, progress);
-    copy.limit = limits.get();
-    return copy;
+    return new Pages(pages.again(), names, progress);
   }
 
   @Override
   public boolean hasNext() {
-    if (!pages.hasNext()) {
-      atEnd.accept(limit);
-    }
+
     return pages.hasNext();
   }
 
@@ -90,7 +71,7 @@ public final class Pages implements Iterator<Map<String, Object>> {
   private List<Object[]> nextRows() {
     ReadAhead.Page page = pages.next();
     progress.add(page.rows().size(), page.totalRows());
-    return limit == null ? page.rows() : limit.keep(page.rows(), names.indexOf("watermark"));
+    return page.rows();
   }
 
   private Map<String, Object> arrays(List<Object[]> rows) {

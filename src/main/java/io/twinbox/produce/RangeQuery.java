@@ -1,6 +1,7 @@
 package io.twinbox.produce;
 
 import com.google.cloud.bigquery.QueryJobConfiguration;
+import io.twinbox.errors.StartupException;
 import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -41,8 +42,7 @@ public final class RangeQuery {
   /**
    * Runs the query, and returns the pages of its result.
    *
-   * @param range the time range to read (since, until), the cost limit (max_bytes_billed) and,
-   *     except in a backfill, the watermark
+   * @param range the time range to read (since, until), and the cost limit (max_bytes_billed)
    * @param cost is called with 0, then with the estimate, and then with the bytes actually billed.
    *     Each value replaces the previous one, and is null if BigQuery hides the number
    */
@@ -51,11 +51,12 @@ public final class RangeQuery {
       throws InterruptedException {
     cost.accept(0L);
     long maxBytesBilled = (Long) range.get("max_bytes_billed");
+    // The file may have changed since the start, and preview has no start.
+    StartupException.throwIfAny(TopicQuery.check(file, settings));
     TopicQuery query = TopicQuery.read(file, settings);
     QueryJobConfiguration.Builder rows =
         query
             .rows(time(range.get("since")), time(range.get("until")))
-            .setQuery(query.limit().query())
             .setMaximumBytesBilled(maxBytesBilled);
     QueryJob job = query.dryRun(runner, rows);
     Long bytes = job.plan().getTotalBytesProcessed();
@@ -72,10 +73,7 @@ public final class RangeQuery {
       throw e;
     }
 
-    Instant watermark = range.get("watermark") == null ? null : time(range.get("watermark"));
-    Pages pages = job.pages(new Progress(progress));
-    pages.limit(query::limit, limit -> limit.finish(watermark, warnings));
-    return pages;
+    return job.pages(new Progress(progress));
   }
 
   private static Instant time(Object timestamp) {

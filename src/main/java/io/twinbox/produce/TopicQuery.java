@@ -12,7 +12,7 @@ import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Invisible;
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.query.RowLimit;
+import io.twinbox.produce.query.QueryCheck;
 import io.twinbox.produce.query.SingleSelectCheck;
 import io.twinbox.produce.query.Token;
 import java.nio.file.Path;
@@ -39,9 +39,6 @@ public final class TopicQuery {
 
   private static final Map<String, Pattern> TIME_RANGE =
       Map.of("@since", parameter("since"), "@until", parameter("until"));
-
-  /** Matches the parameter `watermark`, which queries for Twinbox 0.1.0 use instead of `since`. */
-  private static final Pattern WATERMARK = parameter("watermark");
 
   private static final Pattern ORDERED =
       Pattern.compile("\\bordering_key\\b", Pattern.CASE_INSENSITIVE);
@@ -75,7 +72,7 @@ public final class TopicQuery {
             .filter(name -> !TIME_RANGE.get(name).matcher(code).find())
             .sorted()
             .collect(Collectors.joining(" and "));
-    if (!missing.isEmpty() && !WATERMARK.matcher(code).find()) {
+    if (!missing.isEmpty()) {
       query.assertSingleSelect();
       throw new StartupException(
           file,
@@ -99,18 +96,18 @@ public final class TopicQuery {
   public static List<Finding> check(Path file, Environment settings) {
     try {
       TopicQuery query = read(file, settings);
-      if (!SingleSelectCheck.onlyAddsFunctions(query.text)) {
-        query.assertSingleSelect();
-      }
+      query.assertSingleSelect();
+      List<Finding> mistakes = new ArrayList<>(QueryCheck.in(file.toString(), query.sql));
       String code = query.sql.code();
-      return ORDERED.matcher(code).find() && !ORDER.matcher(outermost(code)).find()
-          ? List.of(
-              new Finding(
-                  file.toString(),
-                  1,
-                  "the query has an ordering_key, but BigQuery returns rows in any order",
-                  "End it with ORDER BY. One in a subquery or in OVER (...) does not order the result."))
-          : List.of();
+      if (ORDERED.matcher(code).find() && !ORDER.matcher(outermost(code)).find()) {
+        mistakes.add(
+            new Finding(
+                file.toString(),
+                1,
+                "the query has an ordering_key, but BigQuery returns rows in any order",
+                "End it with ORDER BY. One in a subquery or in OVER (...) does not order the result."));
+      }
+      return mistakes;
     } catch (StartupException e) {
       return e.findings();
     }
@@ -122,14 +119,6 @@ public final class TopicQuery {
             script -> {
               throw new StartupException(script);
             });
-  }
-
-  /**
-   * Creates a check that detects whether the query's LIMIT has cut off rows. The check counts rows,
-   * so each run of the query needs a new one.
-   */
-  RowLimit limit() {
-    return new RowLimit(sql);
   }
 
   private static String outermost(String code) {
@@ -149,9 +138,7 @@ public final class TopicQuery {
   public QueryJobConfiguration.Builder rows(Instant since, Instant until) {
     return QueryJobConfiguration.newBuilder(text)
         .addNamedParameter("since", timestamp(since))
-        .addNamedParameter("until", timestamp(until))
-        .addNamedParameter("watermark", timestamp(since))
-        .addNamedParameter("last", timestamp(until));
+        .addNamedParameter("until", timestamp(until));
   }
 
   /** Creates a TIMESTAMP parameter. Camel's BigQuery component would bind a DATE instead. */

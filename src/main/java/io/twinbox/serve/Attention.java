@@ -104,9 +104,8 @@ final class Attention implements HealthIndicator {
     return problems;
   }
 
-  /** A project's copy of an older overview still calls "nothing compared" a delay. */
   private static boolean isProblem(Map<String, Object> row) {
-    return !"ok".equals(row.get("health")) && !"nothing compared".equals(row.get("state"));
+    return !"ok".equals(row.get("health"));
   }
 
   private static Problem problem(Map<String, Object> row) {

@@ -1,6 +1,6 @@
 package io.twinbox.serve;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ public final class CommandSettings {
     Map<String, Object> own = new FolderSettings(all, variables, Map.of()).ownVariables(folder);
     // A prefix never changes the identity of events. serve refuses that too.
     own.keySet().removeAll(Set.of("TOPIC_NAME", "TWINBOX_SOURCE", "TWINBOX_CONSUMER"));
-    return new SystemEnvironmentPropertySource(Edition.OWN_VARIABLES, own);
+    return new SystemEnvironmentPropertySource(OwnVariables.SOURCE, own);
   }
 
   /** Resolves settings as a command would, if it also had the variables in {@code unlessSet}. */

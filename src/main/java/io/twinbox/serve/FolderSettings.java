@@ -1,6 +1,6 @@
 package io.twinbox.serve;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.PropertiesFileCheck;
 import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
@@ -131,7 +131,7 @@ final class FolderSettings {
     ConfigurableEnvironment environment = shared();
     environment
         .getPropertySources()
-        .addFirst(new SystemEnvironmentPropertySource(Edition.OWN_VARIABLES, ownVariables(folder)));
+        .addFirst(new SystemEnvironmentPropertySource(OwnVariables.SOURCE, ownVariables(folder)));
     return environment;
   }
 
@@ -149,7 +149,7 @@ final class FolderSettings {
     List<Finding> findings = new ArrayList<>();
     Environment shared = withFiles(shared(), folders.get(0).dir().resolve("no folder"));
     for (String name : NEVER_SHARED) {
-      if (Edition.isSet(shared, name)) {
+      if (TopicSettings.isSet(shared, name)) {
         findings.add(
             new Finding(
                 "%s is set, and would apply to every folder".formatted(SettingNames.variable(name)),

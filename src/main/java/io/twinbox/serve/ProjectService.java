@@ -1,6 +1,6 @@
 package io.twinbox.serve;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
@@ -10,6 +10,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -61,7 +62,14 @@ public final class ProjectService implements AutoCloseable {
         new Twinboxes(routes.values().stream().filter(sets -> sets.contains("consume")).count());
   }
 
-  public List<ConfigurableEnvironment> settings() {
+  /** Returns the settings of each folder that runs, with its route sets. */
+  public Map<ConfigurableEnvironment, List<String>> routeSets() {
+    Map<ConfigurableEnvironment, List<String>> sets = new LinkedHashMap<>();
+    routes.forEach((folder, own) -> sets.put(settings.of(folder), own));
+    return sets;
+  }
+
+  List<ConfigurableEnvironment> settings() {
     return routes.keySet().stream().map(settings::of).toList();
   }
 
@@ -107,7 +115,7 @@ public final class ProjectService implements AutoCloseable {
     if (sets.remove(RouteSets.RECONCILE)) {
       overrides.put(SCHEDULED, "true");
     }
-    overrides.keySet().removeIf(name -> Edition.isSet(own, name));
+    overrides.keySet().removeIf(name -> TopicSettings.isSet(own, name));
     overrides.put("twinbox.routes", String.join(",", sets));
     overrides.put("twinbox.produce.interval", "schedule");
     overrides.put("management.metrics.tags.folder", project.relativize(folder.dir()).toString());

@@ -1,6 +1,6 @@
 package io.twinbox.serve;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
@@ -77,7 +77,7 @@ final class SharedSecrets {
       if (name == null || (skipsOwn && TopicSettings.isFile(source))) {
         continue;
       }
-      if (source.getName().equals(Edition.OWN_VARIABLES)) {
+      if (source.getName().equals(OwnVariables.SOURCE)) {
         if (skipsOwn) {
           findings.add(
               new Finding(

@@ -1,7 +1,7 @@
 package io.twinbox.serve;
 
-import io.twinbox.config.Edition;
 import io.twinbox.config.SecretNames;
+import io.twinbox.config.StandIn;
 import io.twinbox.errors.Finding;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ final class StartWarnings {
               "The database server has no instance name, so a clone of its disk would not be put on hold, and could charge customers twice",
               "Set TWINBOX_RESTORE_INSTANCE to any name, and give each copy of the server another one."));
     }
-    if (settings.containsProperty(Edition.STAND_IN_FOR_SERVE)) {
+    if (settings.containsProperty(StandIn.URL_FOR_SERVE)) {
       warnings.add(
           new Finding(
               "This is a rehearsal, so a stand-in responds to the requests of calls",

@@ -48,7 +48,7 @@ class ChangedSettingsTest extends CommandTestBase {
     provider.answerWith(request -> new Answer(200, "paid"));
     jdbc.execute(
         "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE isfinite(due_at)");
-    start("consume", "provider.url=" + provider.url() + path, "provider.key=" + key);
+    start("consume", providerVariable() + "=" + provider.url() + path, "provider.key=" + key);
   }
 
   private void fail(String key, int status) {

@@ -401,7 +401,7 @@ class DevCommandsTest implements LocalBackends {
     List<Finding> findings = new ArrayList<>();
     checkDeployment(project.resolve("topics").resolve(folder), findings::add);
     return findings.stream()
-        .filter(Finding::isNote)
+        .filter(finding -> finding.problem().contains("reads the dataset"))
         .map(f -> f.remedy().split("\"", -1)[1])
         .toList();
   }

@@ -86,7 +86,7 @@ class HistoryCommandTest extends CommandTestBase {
 
     try (LocalProvider provider = new LocalProvider(0)) {
       provider.answerWith(request -> new LocalProvider.Answer(200, "{}"));
-      start("dispatch,consume", "provider.url=" + provider.url());
+      start("dispatch,consume", providerVariable() + "=" + provider.url());
       eventually().until(() -> count("effect") == 4 && backlog() == 0);
 
       assertThat(jdbc.queryForList("SELECT what FROM effect ORDER BY n", String.class))

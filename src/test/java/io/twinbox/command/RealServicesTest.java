@@ -64,7 +64,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   private void consume(String... more) {
-    start("consume", StringUtils.addStringToArray(more, "provider.url=" + service.url()));
+    start("consume", StringUtils.addStringToArray(more, providerVariable() + "=" + service.url()));
   }
 
   private void event(String id, String tenant) {
@@ -152,7 +152,7 @@ class RealServicesTest extends CommandTestBase {
                 "?authenticationPreemptive=true&authUsername=a&authPassword=RAW({{env:SHOP_TOKEN}})"));
     try (TwinboxProcess pod =
         configure(TwinboxProcess.classes("consume"), "consume")
-            .with("PROVIDER_URL", service.url() + "\n", "SHOP_TOKEN", secret + "\n")
+            .with(providerVariable(), service.url() + "\n", "SHOP_TOKEN", secret + "\n")
             .with("SPRING_CONFIG_IMPORT", "configtree:" + mounted + "/")
             .start()
             .ready()) {

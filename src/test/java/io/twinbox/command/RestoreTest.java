@@ -100,7 +100,7 @@ class RestoreTest extends RestoreTestBase {
         "twinbox.consumer=mail",
         "twinbox.topic-dir=" + folder,
         "twinbox.consume.repeat-call=0s",
-        "provider.url=" + mailService.url());
+        providerVariable() + "=" + mailService.url());
   }
 
   @Test

@@ -104,7 +104,7 @@ abstract class RestoreTestBase extends CommandTestBase {
         start(
             "consume",
             "spring.datasource.url=" + inboxUrl,
-            "provider.url=" + provider.url(),
+            providerVariable() + "=" + provider.url(),
             "twinbox.consume.max-attempts=1");
   }
 

@@ -10,19 +10,16 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Tests that the editions 0.9 and 0.10 report user mistakes that would otherwise go unnoticed. */
+/**
+ * Tests that mistakes which Camel or PostgreSQL would accept cause a failure that can be replayed.
+ */
 @Tag("slow")
 class SilentMistakesTest extends CommandTestBase {
 
-  private static final String EDITION = "twinbox.edition=0.9\n";
-  private static final String LATEST = "twinbox.edition=0.10\n";
   private static final String REFUND =
       """
       {unmarshal: {json: {}}}, {setBody: {simple: '${map(total, ${body[totl]})}'}}, {to: '{{provider.url}}/refunds'}""";
@@ -45,7 +42,7 @@ class SilentMistakesTest extends CommandTestBase {
 
   private void deploy() {
     List.copyOf(running()).forEach(this::stop);
-    start("consume", "twinbox.edition=0.7", "twinbox.consume.max-attempts=1");
+    start("consume", "twinbox.consume.max-attempts=1");
   }
 
   private void awaitDeadLetter() {
@@ -56,7 +53,7 @@ class SilentMistakesTest extends CommandTestBase {
   @ValueSource(ints = {1, 100})
   void anUpdateThatMatchesNoRowCausesADeadLetterThatCanBeReplayed(int batchSize)
       throws IOException {
-    properties("", EDITION + "twinbox.consume.batch-size=" + batchSize);
+    properties("", "twinbox.consume.batch-size=" + batchSize);
     jdbc.execute("CREATE TABLE stock AS SELECT generate_series(1, 29) AS id, 0 AS n");
     route(
         "",
@@ -83,7 +80,7 @@ class SilentMistakesTest extends CommandTestBase {
   @ValueSource(ints = {1, 100})
   void aHandlerThatWouldSkipAPriceOrAFieldCausesADeadLetterThatIsAppliedOnceAfterTheFix(
       int batchSize) throws IOException {
-    properties("", LATEST + "twinbox.consume.batch-size=" + batchSize);
+    properties("", "twinbox.consume.batch-size=" + batchSize);
     jdbc.execute(
         "CREATE TABLE price AS SELECT generate_series(1, 29) AS id; CREATE TABLE booked (id int, n int)");
     String steps =
@@ -116,7 +113,7 @@ class SilentMistakesTest extends CommandTestBase {
 
   @Test
   void aTransferWhoseLookupFindsNoRowIsSentAfterTheRowIsAdded() throws IOException {
-    properties("", LATEST);
+    properties("", "");
     jdbc.execute("CREATE TABLE seller (account text)");
     route(
         "",
@@ -124,7 +121,8 @@ class SilentMistakesTest extends CommandTestBase {
         """
         {to: '{{provider.url}}/charges'},
         {to: {uri: 'sql:SELECT account FROM seller?outputType=SelectOne', variableReceive: account}},
-        {setBody: {simple: '${map(total, 5, to, ${variable.account})}'}}, {to: '{{provider.url}}/transfers'}"""
+        {setBody: {simple: '${map(total, 5, to, ${variable.account})}'}}, {setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}/b'}},
+        {to: '{{provider.url}}/transfers'}"""
             .replace("\n", " "));
     provider.answerWith(request -> new LocalProvider.Answer(200, "{}"));
     createTopicAndSubscription();
@@ -143,26 +141,8 @@ class SilentMistakesTest extends CommandTestBase {
     eventually().until(() -> count("effect") == 1);
     assertThat(provider.requests())
         .extracting(request -> request.path() + " " + request.key())
-        .containsExactly("/charges a", "/charges a", "/transfers a");
+        .containsExactly("/charges a", "/charges a", "/transfers a/b");
     assertThat(provider.requests().get(2).body()).contains("acct_1");
-  }
-
-  @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void aStopInASplitIsANoteAndAWarningInTheLogUntilTheEditionIsRaised(CapturedOutput log)
-      throws IOException {
-    route("", "handle", "split: {simple: '${body}', steps: [stop: {}]}");
-    properties("", EDITION);
-    createTopicAndSubscription();
-
-    deploy();
-
-    assertThat(log).containsPattern("WARN.*this `stop` also skips");
-    assertThat(run("check", "--strict")).as("%s", out).isZero();
-    assertThat(out.toString()).containsPattern("note: .*this `stop` also skips");
-
-    properties("", LATEST);
-    assertThat(run("check")).isOne();
   }
 
   @Test
@@ -179,7 +159,9 @@ class SilentMistakesTest extends CommandTestBase {
   void anOperatorMustSupplyTheResponseIfACallFailsAfterItsFirstRequestSucceeded()
       throws IOException {
     replayAfterFixing(
-        "{to: '{{provider.url}}/charges'}, {setBody: {constant: '{\"total\": 5}'}}, " + REFUND);
+        "{to: '{{provider.url}}/charges'}, {setBody: {constant: '{\"total\": 5}'}}, "
+            + "{setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}/b'}}, "
+            + REFUND);
     awaitDeadLetter();
     assertThat(rows("failures", "repairs").get(0))
         .contains("call-answer")
@@ -194,7 +176,7 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   private void replayAfterFixing(String call) throws IOException {
-    properties("", EDITION + "twinbox.consume.batch-size=100");
+    properties("", "twinbox.consume.batch-size=100");
     route("", "call", call);
     createTopicAndSubscription();
     publish("{\"total\": 5}", Map.of("outbox_id", "a"));
@@ -211,75 +193,20 @@ class SilentMistakesTest extends CommandTestBase {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "0.7 | 0.9 | handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
-        "0.7 | 0.9 | call | " + REFUND + " | The request was not sent",
-        "0.9 | 0.10 | handle | to: 'sql:INSERT INTO effect SELECT * FROM effect' | The INSERT changed no row",
-        "0.9 | 0.10 | handle | to: 'sql:SELECT CAST(:#${header.a} AS text)' | ${header.a} is missing",
-        "0.9 | 0.10 | call | setBody: {simple: '${list(${variable.response})}'}, to: '{{provider.url}}' | is null"
+        "handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
+        "call | " + REFUND + " | The request was not sent",
+        "handle | to: 'sql:INSERT INTO effect SELECT * FROM effect' | The INSERT changed no row",
+        "handle | to: 'sql:SELECT CAST(:#${header.a} AS text)' | ${header.a} is missing",
+        "call | setBody: {simple: '${list(${variable.response})}'}, to: '{{provider.url}}' | is null"
       })
-  void aMistakeSuchAsAMissingFieldFailsATestOnlyIfTheProjectOptsInToStricterRules(
-      String older, String edition, String route, String steps, String error) throws IOException {
+  void aMistakeSuchAsAMissingFieldFailsATest(String route, String steps, String error)
+      throws IOException {
     route("", route, steps);
     topicFile(
         "a.test.yaml",
         "- {name: It works, events: [payload: {total: 5}], expect: {pubsub_outbox_done: []}}");
-    properties("", "twinbox.edition=" + older);
-    assertThat(run("test")).as("%s%s", out, err).isZero();
-    assertThat(run("check", "--strict")).as("%s", out).isZero();
-    assertThat(out.toString()).containsPattern("note: .*twinbox.edition=" + edition);
-
-    properties("", "twinbox.edition=" + edition);
+    properties("", "");
     assertThat(run("test")).isOne();
     assertThat(out.toString()).contains(error);
-  }
-
-  @Test
-  void checkWarnsOfAHandlerThatEmitsAnEventWithoutAnEventKey() throws IOException {
-    topicFile(
-        "post.sql",
-        """
-        SELECT outbox_put('a', jsonb_build_object('a', 1, 'event_key', 2, 'c', 3)),
-               outbox_put('a', '{}', '{}', 'order', source => 'b'),
-               outbox_put('a', '{}', event_key => NULL),
-               outbox_put('a', '{}', '{}', NULL, 'key'),
-               outbox_put('a', to_jsonb(1), event_key => :#${body[id]})
-        """);
-    assertThat(warningsOfNewEdition(""))
-        .contains("post.sql:1", "post.sql:2", "post.sql:3", "found: 3");
-  }
-
-  @Test
-  void theCheckCommandWarnsIfACallIsMadeForEventTypesThatTheHandlerRejects() throws IOException {
-    String ofType = "validate: {simple: \"${header.type} == 'placed'\"}";
-    route("", "handle", ofType);
-    route("", "call", "validate: {simple: '${header.type} != null'}, " + REFUND);
-    assertThat(warningsOfNewEdition("")).contains("Begin the call with the same condition");
-
-    route("", "call", ofType + ", " + REFUND);
-    assertThat(run("check", "--strict")).as("%s", out).isZero();
-  }
-
-  @Test
-  void checkWarnsOfTwoConsumersThatSendTheSameIdempotencyKey() throws IOException {
-    for (String folder : List.of("a/", "b/")) {
-      properties(folder, "");
-      route(folder, "handle", "log: applied");
-      route(folder, "call", "to: '{{provider.url}}/%s'".formatted(folder));
-    }
-    assertThat(warningsOfNewEdition("a/")).contains("b sends the same idempotency key");
-
-    route(
-        "a/",
-        "call",
-        "setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}/a'}, " + REFUND);
-    assertThat(run("check", "--strict")).as("%s", out).isZero();
-  }
-
-  private String warningsOfNewEdition(String folder) throws IOException {
-    properties(folder, "twinbox.edition=0.7");
-    assertThat(run("check", "--strict")).as("%s", out).isZero();
-    properties(folder, EDITION);
-    assertThat(run("check", "--strict")).as("%s", out).isOne();
-    return out.toString();
   }
 }

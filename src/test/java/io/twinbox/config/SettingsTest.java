@@ -70,11 +70,7 @@ class SettingsTest {
     start(Map.of("TWINBOX_ROUTES", "produce,consume"));
     assertThat(output)
         .contains(
-            "Required settings are missing: SPRING_DATASOURCE_URL, GOOGLE_CLOUD_PROJECT,"
-                + " TOPIC_NAME, TWINBOX_SOURCE, SUBSCRIPTION_NAME, TWINBOX_CONSUMER. Set them in"
-                + " the environment, or in topic.properties as spring.datasource.url,"
-                + " google.cloud.project, topic.name, twinbox.source, subscription.name,"
-                + " twinbox.consumer.");
+            "Required settings are missing: SPRING_DATASOURCE_URL, GOOGLE_CLOUD_PROJECT.", "topic.name=", "twinbox.source=", "subscription.name=", "twinbox.consumer=");
   }
 
   @Test

@@ -47,7 +47,7 @@ abstract class ConsumeSpec extends TwinboxTest {
             uri: direct:handle
             steps:
               - to: sql:SELECT handle(convert_from(:#${body}, 'UTF8'))?noop=true
-              - to: sql:INSERT INTO effect (what) SELECT * FROM CAST(:#${variable.response} AS text) AS r WHERE r IS NOT NULL?noop=true
+              - to: sql:INSERT INTO effect (what) SELECT * FROM CAST(:#${variable.response} AS text) AS r WHERE r IS NOT NULL?noop=true&allowNoRows=true
               - filter:
                   simple: ${bodyAs(String)} startsWith 'leaves'
                   steps:

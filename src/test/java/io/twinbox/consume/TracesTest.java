@@ -77,7 +77,7 @@ class TracesTest extends TwinboxTest {
     start(
         "dispatch,consume",
         "twinbox.consume.max-attempts=1",
-        "provider.url=" + provider.url(),
+        providerVariable() + "=" + provider.url(),
         "management.opentelemetry.otlp.endpoint=" + collector.url(),
         "management.opentelemetry.tracing.export.schedule-delay=20ms");
   }

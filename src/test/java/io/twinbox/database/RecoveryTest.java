@@ -156,7 +156,7 @@ class RecoveryTest extends TwinboxTest {
   }
 
   private void startPod() {
-    pod = start("consume", "provider.url=" + provider.url(), IMPATIENT_POOL);
+    pod = start("consume", providerVariable() + "=" + provider.url(), IMPATIENT_POOL);
   }
 
   private void startServer(String directory) throws IOException {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
 import io.twinbox.dev.TwinboxDev;
-import io.twinbox.errors.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,16 +37,14 @@ class EnvironmentsTest {
     append("deploy/main.tf", backend("live"));
     edit("topics/orders/query.sql", "FROM shop.", "FROM {{source.dataset}}.");
     append("topics/orders/topic.properties", "source.dataset=shop\n" + START);
-    // Remove the edition setting, to imitate a consumer that Twinbox 0.6.0 has created.
-    edit(LEDGER + "topic.properties", "twinbox.edition=0.10", "");
-    append(LEDGER + "topic.properties", "provider.url=https://provider.invalid\n");
+    append(LEDGER + "topic.properties", "provider.url=${PAY_URL:https://provider.invalid}\n");
   }
 
   private void addStaging() throws IOException {
     run(0, "add-environment staging --project DIR");
     append(
         "deploy/settings.properties",
-        "PROVIDER_URL=https://pay-live.example.com\nSOURCE_DATASET=data-live.shop_live\n");
+        "PAY_URL=https://pay-live.example.com\nSOURCE_DATASET=data-live.shop_live\n");
     edit("deploy-staging/settings.properties", "_URL=", "_URL=https://pay-staging.example.com");
     edit("deploy-staging/settings.properties", "_DATASET=", "_DATASET=shop_staging");
     edit("deploy-staging/main.tf", "my-staging-project.shop_live", "shop_staging");
@@ -84,7 +81,7 @@ class EnvironmentsTest {
         .allSatisfy(
             pod ->
                 assertThat(staging.environment(pod))
-                    .containsEntry("PROVIDER_URL", "https://pay-staging.example.com")
+                    .containsEntry("PAY_URL", "https://pay-staging.example.com")
                     .containsEntry("SOURCE_DATASET", "shop_staging"));
 
     edit("deploy-staging/main.tf", backend("staging"), "");
@@ -112,13 +109,14 @@ class EnvironmentsTest {
     run(0, "check --strict DIR");
     run(0, "test --strict DIR/topics/orders");
 
-    edit("deploy-staging/settings.properties", "\nPROVIDER_URL", "\n#");
-    assertThat(run(1, "check --strict DIR")).contains("deploy-staging does not set PROVIDER_URL");
+    edit("deploy-staging/settings.properties", "\nPAY_URL", "\n#");
+    assertThat(run(1, "check DIR")).contains("deploy-staging does not set PAY_URL");
     edit("topics/orders/query.sql", "AS event\n", "AS event, UNNEST(nothing)\n");
     assertThat(run(1, "check DIR/topics/orders")).contains("query.sql:9:49: Unrecognized name");
     edit("topics/orders/topic.properties", "source.dataset", "#");
     assertThat(run(1, "check DIR/topics/orders"))
-        .contains("query.sql:9: the setting source.dataset is missing");
+        .contains("comes from a variable that is not set here")
+        .doesNotContain("missing");
   }
 
   @Test
@@ -129,13 +127,13 @@ class EnvironmentsTest {
 
     assertThat(project.resolve("deploy-staging/settings.properties"))
         .content()
-        .endsWith("start.\nMAIL_URL=\nPROVIDER_URL=\nSOURCE_DATASET=\n");
+        .endsWith("start.\nMAIL_URL=\nPAY_URL=\nSOURCE_DATASET=\n");
     assertThat(project.resolve("deploy-staging/main.tf"))
         .content()
         .doesNotContain("backend", "-live");
     assertThat(findings())
         .contains(
-            "deploy-staging/settings.properties:4: PROVIDER_URL is empty in deploy-staging",
+            "deploy-staging/settings.properties:4: PAY_URL is empty in deploy-staging",
             "MAIL_URL is empty",
             "deploy does not set SOURCE_DATASET");
     assertThat(run(2, "add-environment staging --project DIR")).contains("exists already");
@@ -172,7 +170,10 @@ class EnvironmentsTest {
             "terraform.tfvars:2: deploy-staging uses acme-live, the Google project of deploy",
             "deploy-staging has the same Terraform state as deploy",
             "share \"data-live.shop_live\"",
-            "share PROVIDER_URL");
+            "share PAY_URL");
+
+    edit("deploy-staging/terraform.tfvars", "project =", "# Shared on purpose\nproject =");
+    assertThat(findings()).doesNotContain("uses acme-live");
 
     edit("deploy-staging/environment.properties", "my-staging-project", "acme-live");
     assertThat(findings())
@@ -197,32 +198,17 @@ class EnvironmentsTest {
   }
 
   @Test
-  void theCheckCommandWarnsIfOneVariableSetsTheUrlsOfTwoExternalServices() throws IOException {
-    addStaging();
-    run(0, "add orders mail --project DIR");
-    append("topics/orders/mail/topic.properties", "provider.url=https://mail.example.com\n");
-    assertThat(findings()).contains("PROVIDER_URL in deploy-staging replaces this value");
-
-    edit("topics/orders/mail/topic.properties", "https://mail.example.com", "${MAIL_URL:x}");
-    edit(LEDGER + "topic.properties", "https://provider.invalid", "${PAY_URL:x}");
-    edit("deploy/settings.properties", "PROVIDER_URL=", "MAIL_URL=https://a\nPAY_URL=");
-    edit("deploy-staging/settings.properties", "PROVIDER_URL=", "PAY_URL=");
-
-    assertThat(findings()).hasLineCount(1).contains("deploy-staging does not set MAIL_URL");
-  }
-
-  @Test
   void anEnvironmentVariableThatOverridesTheUrlOfSeveralConsumersIsReported() throws IOException {
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://provider.invalid\n");
     assertThat(findings()).isEmpty();
 
     edit("deploy/kustomization.yaml", "merge,", "merge, literals: [PROVIDER_URL=https://pay],");
-    List<Finding> found = new ArrayList<>();
-    DEV.checkEnvironments(List.of(project), finding -> found.add((Finding) finding), note -> {});
-
-    assertThat(found).extracting(Finding::isNote).containsExactly(true, false);
-    assertThat(found.get(1).remedy()).contains("provider.url=${ORDERS_MAIL_PROVIDER_URL:");
+    assertThat(run(1, "check DIR"))
+        .contains(
+            "PROVIDER_URL in deploy replaces this value",
+            "provider.url=${ORDERS_LEDGER_PROVIDER_URL:",
+            "provider.url=${ORDERS_MAIL_PROVIDER_URL:");
   }
 
   @Test
@@ -255,7 +241,7 @@ class EnvironmentsTest {
     run(0, "add-environment staging --project DIR");
 
     assertThat(findings())
-        .contains("ORDERS_LEDGER_PROVIDER_URL", "ORDERS_MAIL_PROVIDER_URL")
+        .contains("ORDERS_MAIL_PROVIDER_URL")
         .doesNotContain("does not set PROVIDER_URL", "PROVIDER_URL is empty");
   }
 
@@ -282,7 +268,8 @@ class EnvironmentsTest {
   private String findings() {
     List<String> findings = new ArrayList<>();
     DEV.checkEnvironments(
-        List.of(project), w -> findings.add(w.toString()), n -> findings.add(n.toString()));
+            List.of(project), w -> findings.add(w.toString()), n -> findings.add(n.toString()))
+        .forEach(mistake -> findings.add(mistake.toString()));
     return String.join("\n", findings);
   }
 

@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.twinbox.handler.EditableRoute.APPLY;
 import static io.twinbox.handler.EditableRoute.CONSUME;
 import static io.twinbox.handler.EditableRoute.PUBLISH;
@@ -12,6 +13,7 @@ import io.twinbox.command.check.FolderCheck;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,10 +57,9 @@ class AddedStepsTest extends TwinboxTest {
       write(route, route.newCopy());
       CopyEdits.asInManual(route, topicDir);
     }
-    List<Statement> statements = new ArrayList<>();
-    assertThat(FolderCheck.check(topicDir, jdbc.getDataSource(), warning -> {}, statements::add))
-        .isEmpty();
-    assertThat(statements).anyMatch(statement -> statement.file().endsWith("audit.sql"));
+    FolderCheck check = new FolderCheck(topicDir, warning -> {});
+    assertThat(check.mistakes(jdbc.getDataSource())).allMatch(Checks::isAboutSettings);
+    assertThat(check.statements()).anyMatch(statement -> statement.file().endsWith("audit.sql"));
     CamelContext camel =
         start("dispatch,consume", "logging.level.root=INFO").getBean(CamelContext.class);
 
@@ -135,9 +136,8 @@ class AddedStepsTest extends TwinboxTest {
       textBlock =
           """
       PUBLISH | 5 | setHeader: {name: region, simple: '${properties:on.purpose}'}
-      PUBLISH | 5 | setHeader: {name: purpose, simple: '${variable.run}'}
       PUBLISH | 5 | setHeaders: {headers: [{name: a, constant: b}, {name: purpose, simple: '${env:NO_SUCH_NAME}'}]}
-      PUBLISH | 5 | step: {id: group, steps: [setHeader: {name: purpose, simple: '${body[purpose]}'}]}
+      PUBLISH | 5 | step: {id: group, steps: [setHeader: {name: purpose, simple: '${header.purpose}'}]}
           APPLY   | 2 | to: sql:SELECT on_purpose()?noop=true
       """)
   void aFailingStepWithAnEffectIsRefusedOrKeepsTheEventUntilTheCopyIsDeleted(
@@ -145,7 +145,7 @@ class AddedStepsTest extends TwinboxTest {
     List<String> events = new ArrayList<>();
     for (CopyEdits.Position position : CopyEdits.positions(route.newCopy())) {
       write(route, position.insert(step, route.newCopy()));
-      if (FolderCheck.check(topicDir, null, warning -> {}).isEmpty()) {
+      if (Checks.ofFiles(topicDir, null, warning -> {}).isEmpty()) {
         int logged = output.length();
         put("event " + events.size());
         events.add("event " + events.size());
@@ -195,7 +195,7 @@ class AddedStepsTest extends TwinboxTest {
 
   @Test
   void ownVariablesReachLaterAddedStepsButNotTheHandler() throws IOException {
-    topicFile("post.sql", "INSERT INTO effect VALUES (coalesce(:#${variable.kind}, 'unseen'))");
+    topicFile("post.sql", "INSERT INTO effect VALUES (coalesce(:#${optional(${variable.kind})}, 'unseen'))");
     String copy =
         CopyEdits.before(
             "apply-transaction",
@@ -247,7 +247,7 @@ class AddedStepsTest extends TwinboxTest {
     topicFile(
         "query.sql",
         """
-        SELECT id AS event_key, id AS payload, made AS watermark, '{"type": "paid"}' AS attributes
+        SELECT id AS event_key, id AS payload, made AS watermark, '{"type": "paid", "tenant": "south"}' AS attributes
         FROM (SELECT 'a' AS id, TIMESTAMP '2026-03-01' AS made) WHERE made >= @since AND made < @until""");
 
     try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
@@ -297,7 +297,7 @@ class AddedStepsTest extends TwinboxTest {
         - from:
             uri: direct:handle
             steps:
-              - to: sql:INSERT INTO effect VALUES (coalesce(:#${exchangeProperty.kind}, 'unseen'))?noop=true
+              - to: sql:INSERT INTO effect VALUES (coalesce(:#${optional(${exchangeProperty.kind})}, 'unseen'))?noop=true
               - setProperty: {name: kind, constant: of-handler}
               - to: sql:SELECT CAST(CAST(:#${body} AS text) AS int)""");
     String copy =
@@ -344,15 +344,13 @@ class AddedStepsTest extends TwinboxTest {
   }
 
   @Test
-  void aFileThatTheCommandDidNotWriteStaysUnused(CapturedOutput output) throws IOException {
+  void aCopyThatTheCommandDidNotWriteStopsTheStart() throws IOException {
     write(
         PUBLISH,
         CopyEdits.before(
             "publish-send", "setHeader: {name: region, constant: eu}", PUBLISH.original().text()));
 
-    assertThat(start("dispatch").getBean(CamelContext.class).getRoutesByGroup("edited")).isEmpty();
-    assertThat(output)
-        .contains("publish.camel.yaml:1: this file is not used", "twinbox edit-route");
+    assertThatThrownBy(() -> start("dispatch")).hasMessageContainingAll("publish.camel.yaml:1: the note", "twinbox edit-route");
   }
 
   private void write(EditableRoute route, String text) throws IOException {

@@ -1,10 +1,9 @@
 package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.twinbox.errors.Finding;
-import io.twinbox.handler.camel.StrictMode;
 import io.twinbox.testing.Handlers;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -29,12 +28,7 @@ class CheckedUpdatesTest {
 
   private final DataSource database = TwinboxTest.dataSource(TwinboxTest.createDatabase());
 
-  @AutoClose private final Handlers older = withEdition("0.9");
-  @AutoClose private final Handlers current = withEdition("0.10");
-
-  private Handlers withEdition(String edition) {
-    return new Handlers(new MockEnvironment().withProperty("twinbox.edition", edition), database);
-  }
+  @AutoClose private final Handlers handlers = new Handlers(new MockEnvironment(), database);
 
   @BeforeAll
   void createTable() {
@@ -62,7 +56,7 @@ class CheckedUpdatesTest {
           """)
   void anUpdateThatChangesNoRowFailsUnlessAllowNoRowsIsSet(
       boolean fails, String option, String sql, @TempDir Path dir) throws IOException {
-    assertFails(fails, older, option, sql, dir);
+    assertFails(fails, option, sql, dir);
   }
 
   @ParameterizedTest
@@ -86,41 +80,28 @@ class CheckedUpdatesTest {
           true  | noop=true        | MERGE INTO t USING (SELECT 2 AS id) AS s ON t.id = s.id WHEN MATCHED THEN UPDATE SET n = 1
           false | noop=true        | MERGE INTO t USING (SELECT 1 AS id) AS s ON t.id = s.id WHEN MATCHED THEN UPDATE SET n = 1
           """)
-  void anInsertOrAMergeThatChangesNoRowFailsFromEditionZeroTenOn(
+  void anInsertOrAMergeThatChangesNoRowFails(
       boolean fails, String option, String sql, @TempDir Path dir) throws IOException {
     int version =
         new JdbcTemplate(database).queryForObject("SHOW server_version_num", Integer.class);
     assumeTrue(version >= 150_000 || !sql.startsWith("MERGE"), "MERGE needs PostgreSQL 15");
 
-    assertFails(fails, current, option, sql, dir);
-    assertFails(false, older, option, sql, dir);
+    assertFails(fails, option, sql, dir);
   }
 
   @Test
-  void theOptionIsNeverAdvisedForAStepWithSeveralWrites(@TempDir Path dir) throws IOException {
+  void theOptionIsNeitherAdvisedNorAcceptedForAStepWithSeveralWrites(@TempDir Path dir)
+      throws IOException {
     Path file =
         Files.writeString(
             dir.resolve("book.sql"), "INSERT INTO t SELECT 2, 2 WHERE false; UPDATE t SET n = 1");
     String step = "- to: 'sql:file:%s?allowNoRows=%s'";
-    try (Handlers before = withEdition("0.9");
-        Handlers raised = withEdition("0.10")) {
-      StrictMode.turnOn(before.camel);
-      StrictMode.turnOn(raised.camel);
-
-      assertThat(before.load(dir, step.formatted(file, false)))
-          .singleElement()
-          .asString()
-          .contains("this INSERT changes no row", "a step of its own");
-      raised.load(dir, step.formatted(file, false));
-      assertThat(raised.run("", Map.of()).getException()).hasMessageContaining("a step of its own");
-      assertThat(raised.load(dir, step.formatted(file, true)))
-          .singleElement()
-          .matches(Finding::staysNote)
-          .asString()
-          .contains("covers all writes", "a step of its own");
-      assertThat(raised.load(dir, "- to: 'sql:SELECT 1; UPDATE t SET n = 1?allowNoRows=true'"))
-          .isEmpty();
-    }
+    handlers.load(dir, step.formatted(file, false));
+    assertThat(handlers.run("", Map.of()).getException()).hasMessageContaining("a step of its own");
+    assertThatThrownBy(() -> handlers.load(dir, step.formatted(file, true)))
+        .hasMessageContainingAll("covers all writes", "a step of its own");
+    assertThat(handlers.load(dir, "- to: 'sql:SELECT 1; UPDATE t SET n = 1?allowNoRows=true'"))
+        .isEmpty();
   }
 
   @Test
@@ -133,14 +114,13 @@ class CheckedUpdatesTest {
             AS 'BEGIN INSERT INTO t VALUES (NEW.id); RETURN NULL; END';
             CREATE TRIGGER route BEFORE INSERT ON routed FOR EACH ROW EXECUTE FUNCTION route()""");
 
-    current.load(dir, "- to: sql:INSERT INTO routed VALUES (2)");
-    assertThat(current.run("", Map.of()).getException()).hasMessageContaining("a trigger");
-    current.load(dir, "- to: sql:INSERT INTO routed VALUES (2)?allowNoRows=true");
-    assertThat(current.run("", Map.of()).getException()).isNull();
+    handlers.load(dir, "- to: sql:INSERT INTO routed VALUES (2)");
+    assertThat(handlers.run("", Map.of()).getException()).hasMessageContaining("a trigger");
+    handlers.load(dir, "- to: sql:INSERT INTO routed VALUES (2)?allowNoRows=true");
+    assertThat(handlers.run("", Map.of()).getException()).isNull();
   }
 
-  private static void assertFails(
-      boolean fails, Handlers handlers, String option, String sql, Path dir) throws IOException {
+  private void assertFails(boolean fails, String option, String sql, Path dir) throws IOException {
     Path file = Files.writeString(dir.resolve("change.sql"), sql);
     assertThat(handlers.load(dir, "- to: 'sql:file:%s?%s'".formatted(file, option))).isEmpty();
 

@@ -2,8 +2,9 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
-import io.twinbox.handler.camel.StrictMode;
+import io.twinbox.errors.StartupException;
 import io.twinbox.testing.Handlers;
 import io.twinbox.testing.TwinboxTest;
 import java.math.BigDecimal;
@@ -23,18 +24,20 @@ class ExpressionCheckTest {
 
   @AutoClose
   private static final Handlers HANDLERS =
-      new Handlers(
-          new MockEnvironment().withProperty("twinbox.edition", "0.10"),
-          TwinboxTest.dataSource(TwinboxTest.createDatabase()));
+      new Handlers(new MockEnvironment(), TwinboxTest.dataSource(TwinboxTest.createDatabase()));
 
   private static final Map<String, Object> PAYLOAD =
       Map.of("id", "INV-17", "total", new BigDecimal("100.75"), "rate", 0, "tags", "a|b");
 
   @TempDir Path dir;
 
+  /** Loads the step, or returns why it is refused. */
   private List<Finding> check(String step) {
-    StrictMode.turnOn(HANDLERS.camel);
-    return HANDLERS.load(dir, "- " + step);
+    try {
+      return HANDLERS.load(dir, "- " + step);
+    } catch (StartupException e) {
+      return e.findings();
+    }
   }
 
   private static String result() {
@@ -59,30 +62,26 @@ class ExpressionCheckTest {
       quoteCharacter = '`',
       textBlock =
           """
-          ${header.type == 'refund'} ; null ; Close the braces ; ${iif(${header.type} == 'refund',true,false)} ; true
-          ${variable.total * 100} ; null ; minorUnits ; ${minorUnits(${body[total]}, EUR)} ; 10075
-          ${body[total]} * 100 ; 100.75 * 100 ; minorUnits ; ${body[total]} * 100 pieces ; 100.75 * 100 pieces
-          ${replace('-', '', ${body[id]})} ; ` INV 17` ; spaces ; ${replace('-','',${body[id]})} ; INV17
-          ${substringAfter(${body[id]}, '-')} ; null ; spaces ; ${substringAfter(${body[id]},'-')} ; 17
-          ${contains(${body[id]}, 'INV')} ; false ; spaces ; ${contains(${body[id]},'INV')} ; true
-          ${body[rate]} ?: 19 ; 19 ; iif ; ${iif(${body[rate]} != null,${body[rate]},19)} ; 0
-          ${iif(${body[rate]} == 0 || ${body[id]} == 'x' && ${body[id]} == 'y',a,b)} ; b ; B && C || A ; ${iif(${body[id]} == 'x' && ${body[id]} == 'y' || ${body[rate]} == 0,a,b)} ; a
-          ${iif(${body[total]} > 0,'charge','refund')} ; 'charge' ; Leave them out ; ${iif(${body[total]} > 0,charge,refund)} ; charge
-          ${long:body[total]} ; 100 ; rejects decimals ; ${minorUnits(${body[total]}, 0)} ; fails
-          ${convertTo(${body[total]},int)} ; 100 ; rejects decimals ; ${long:val(3)} ; 3
-          ${${body[total]} > 100 ? 'large' : 'small'} ; small ; iif ; ${iif(${body[total]} > 100,large,small)} ; large
-          ${split(${body[tags]},'|')} ~> ${body.length} ; 3 ; [|] ; ${split(${body[tags]},'[|]')} ~> ${body.length} ; 2
-          ${body[id].split('.').length} ; 0 ; [.] ; ${body[id].split('[.]').length} ; 1
+          ${header.type == 'refund'} ; Close the braces ; ${iif(${header.type} == 'refund',true,false)} ; true
+          ${variable.total * 100} ; minorUnits ; ${minorUnits(${body[total]}, EUR)} ; 10075
+          ${body[total]} * 100 ; minorUnits ; ${body[total]} * 100 pieces ; 100.75 * 100 pieces
+          ${replace('-', '', ${body[id]})} ; spaces ; ${replace('-','',${body[id]})} ; INV17
+          ${substringAfter(${body[id]}, '-')} ; spaces ; ${substringAfter(${body[id]},'-')} ; 17
+          ${contains(${body[id]}, 'INV')} ; spaces ; ${contains(${body[id]},'INV')} ; true
+          ${body[rate]} ?: 19 ; iif ; ${iif(${body[rate]} != null,${body[rate]},19)} ; 0
+          ${iif(${body[rate]} == 0 || ${body[id]} == 'x' && ${body[id]} == 'y',a,b)} ; B && C || A ; ${iif(${body[id]} == 'x' && ${body[id]} == 'y' || ${body[rate]} == 0,a,b)} ; a
+          ${iif(${body[total]} > 0,'charge','refund')} ; Leave them out ; ${iif(${body[total]} > 0,charge,refund)} ; charge
+          ${${body[total]} > 100 ? 'large' : 'small'} ; iif ; ${iif(${body[total]} > 100,large,small)} ; large
+          ${split(${body[tags]},'|')} ~> ${body.length} ; [|] ; ${split(${body[tags]},'[|]')} ~> ${body.length} ; 2
+          ${body[id].split('.').length} ; [.] ; ${body[id].split('[.]').length} ; 1
           """)
-  void anExpressionWithASurprisingResultGetsAWarningThatShowsTheRightWay(
-      String wrong, String surprise, String advice, String right, String result) {
+  void anExpressionWithASurprisingResultIsRefusedWithTheRightWay(
+      String wrong, String advice, String right, String result) {
     assertThat(check(setBody(wrong)))
         .singleElement()
-        .returns("0.10", Finding::warningSince)
         .extracting(Finding::remedy)
         .asString()
         .contains(advice);
-    assertThat(result()).isEqualTo(surprise);
 
     assertThat(check(setBody(right))).isEmpty();
     assertThat(result()).isEqualTo(result);
@@ -93,8 +92,8 @@ class ExpressionCheckTest {
       strings = {
         "filter: {simple: \"${header.type == 'refund'}\", steps: [log: a]}",
         "choice: {when: [{simple: \"${body[total] > 100}\", steps: [log: a]}]}",
-        "to: 'sql:SELECT :#${long:body[total]}'",
-        "setBody: {simple: {expression: '${body[total]}', resultType: java.lang.Long}}"
+        "to: 'sql:SELECT :#${body[total] * 100}'",
+"unmarshal: {json: {unmarshalType: java.lang.Float}}"
       })
   void conditionsStatementsAndOptionsAreCheckedToo(String step) {
     assertThat(check(step)).hasSize(1);
@@ -103,34 +102,37 @@ class ExpressionCheckTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "setBody: {simple: {expression: '${body[total]}', resultType: TYPE}}",
+        "setBody: {simple: {expression: '${body}', resultType: TYPE}}",
         "setHeaders: {headers: [{name: a, simple: {expression: '${header.total}', resultType: TYPE}}]}",
         "convertBodyTo: TYPE",
         "convertHeaderTo: {name: total, type: TYPE}",
-        "convertVariableTo: {name: total, type: TYPE}",
-        "unmarshal: {json: {unmarshalType: TYPE}}",
-        "setBody: {simple: '${convertTo(${body[total]},TYPE)}'}",
+        "setVariable: {name: total, header: total}\n- convertVariableTo: {name: total, type: TYPE}",
+        "setBody: {simple: '<a>${body}</a>'}\n- setBody: {xpath: {expression: /a, resultType: TYPE}}",
+        "to: 'language:simple:${body}?resultType=TYPE'",
+        "setBody: {simple: '${convertTo(${body},TYPE)}'}",
         "setBody: {simple: '${bodyAs(TYPE)}'}",
-        "to: 'sql:SELECT :#${headerAs(total, TYPE)}'"
+        "to: 'sql:SELECT CAST(:#${headerAs(total, TYPE)} AS numeric)'"
       })
-  void aTypeThatChangesAnAmountIsReportedWhereverARouteNamesIt(String step) {
-    assertThat(check(step.replace("TYPE", "java.lang.Float")))
-        .singleElement()
-        .matches(Finding::staysNote)
-        .asString()
-        .contains("131072.02", "BigDecimal");
-    assertThat(check(step.replace("TYPE", "java.lang.Integer")))
-        .singleElement()
-        .asString()
-        .contains("drops decimals");
-    assertThat(check(step.replace("TYPE", "java.math.BigDecimal"))).isEmpty();
+  void aConversionFailsOnlyIfItWouldChangeTheNumber(String step) {
+    for (String type : List.of("java.lang.Float", "java.lang.Integer", "java.lang.Long")) {
+      assertThat(
+              check("setHeader: {name: total, simple: '${body}'}\n- " + step.replace("TYPE", type)))
+          .isEmpty();
+      assertThat(HANDLERS.run(new BigDecimal("131072.01"), Map.of()).getException())
+          .as(type)
+          .isNotNull();
+      assertThat(HANDLERS.run(new BigDecimal("3"), Map.of()).getException()).as(type).isNull();
+    }
   }
 
   @Test
-  void aFloatIsReportedInAnyLanguageAndACountMayBeAnInteger() {
-    assertThat(check("setBody: {xpath: {expression: /total, resultType: float}}")).hasSize(1);
-    assertThat(check("to: 'language:simple:${body}?resultType=java.lang.Float'")).hasSize(1);
-    assertThat(check("setBody: {simple: {expression: '${body.size}', resultType: int}}")).isEmpty();
+  void theFunctionLongDropsNoDecimals() {
+    check(setBody("${long:body[total]}"));
+    assertThat(Causes.describe(HANDLERS.run(PAYLOAD, Map.of()).getException()))
+        .contains("cannot hold this number exactly")
+        .doesNotContain("100.75");
+    check(setBody("${long:body[rate]}"));
+    assertThat(result()).isEqualTo("0");
   }
 
   @Test
@@ -140,7 +142,6 @@ class ExpressionCheckTest {
         "%s\n- split: {%s, steps: [validate: {simple: '${exchangeProperty.CamelSplitIndex} < 2'}]}";
 
     assertThat(check(steps.formatted(setBody("${body[tags]}"), option))).hasSize(1);
-    assertThat(result()).isEqualTo("fails");
     assertThat(check(steps.formatted(setBody("${body[tags]}"), option.replace("|", "[|]"))))
         .isEmpty();
     assertThat(result()).isEqualTo("a|b");
@@ -160,7 +161,7 @@ class ExpressionCheckTest {
         "${iif(${header.type} == 'a' || ${header.type} == 'b',x,y)}",
         "{\\\"kind\\\": ${iif(${body[total]} > 0,\\\"charge\\\",\\\"refund\\\")}}"
       })
-  void aSimilarExpressionThatIsRightGetsNoWarning(String expression) {
+  void aSimilarExpressionThatIsRightIsAccepted(String expression) {
     assertThat(check(setBody(expression))).isEmpty();
   }
 }

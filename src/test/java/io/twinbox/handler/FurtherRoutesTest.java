@@ -2,11 +2,11 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class FurtherRoutesTest extends TwinboxTest {
 
   private List<String> check() throws SQLException {
     warnings.clear();
-    return FolderCheck.check(topicDir, null, warning -> warnings.add(text(warning))).stream()
+    return Checks.ofFiles(topicDir, null, warning -> warnings.add(text(warning))).stream()
         .map(this::text)
         .toList();
   }
@@ -67,8 +67,7 @@ class FurtherRoutesTest extends TwinboxTest {
     file("store", "enrich: {constant: 'direct:insert'}");
     topicFile(
         "more.camel.yaml",
-        route("insert", INSERT.formatted("stored"))
-            + "- from: {uri: 'scheduler:often', steps: [%s]}".formatted(INSERT.formatted("timer")));
+        route("insert", INSERT.formatted("stored")) + route("unused", INSERT.formatted("unused")));
     createTopicAndSubscription();
 
     CamelContext camel = start("consume").getBean(CamelContext.class);
@@ -87,7 +86,7 @@ class FurtherRoutesTest extends TwinboxTest {
     file("call", "to: 'direct:send'");
     file("store", INSERT.formatted("a"));
     file("send", "to: 'http://127.0.0.1:1/a'");
-    topicFile("topic.properties", "twinbox.consume.repeat-call=23h\ntwinbox.edition=0.10");
+    topicFile("topic.properties", "twinbox.consume.repeat-call=23h");
     assertThat(check()).isEmpty();
     assertThat(warnings).isEmpty();
 
@@ -114,30 +113,21 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void checkWarnsAboutUnusedRoutesAndRouteFiles() throws Exception {
+  void aRouteThatWouldRunInPlainCamelIsAMistakeAndOneThatNothingCallsAWarning() throws Exception {
     file("handle", "to: 'direct:used'");
-    topicFile("broken.camel.yaml", "- from: {uri: 'direct:b', steps: [tto: a]}");
-    topicFile(
-        "handle.old.camel.yaml",
-        "- errorHandler: {deadLetterChannel: {deadLetterUri: 'log:a'}}\n"
-            + "- routeConfiguration: {onException: [onException: {exception: [java.lang.Exception], handled: {constant: 'true'}}]}\n"
-            + route("handle", "wireTap: {uri: '{{gone}}'}"));
     topicFile("more.camel.yml", route("used", "log: a") + route("unused", "log: b"));
-    Files.copy(
-        Path.of("src/main/resources/routes/dispatch/publish.camel.yaml"),
-        topicDir.resolve("publish.camel.yaml"));
-
     assertThat(check()).isEmpty();
-    assertThat(warnings)
+    assertThat(warnings).singleElement().asString().startsWith("more.camel.yml:3: neither the handler nor the call");
+
+    topicFile("broken.camel.yaml", "- from: {uri: 'direct:b', steps: [tto: a]}");
+    topicFile("nightly.camel.yaml", "- from: {uri: 'timer:a', steps: [log: a]}");
+    assertThat(check())
         .satisfiesExactly(
-            w -> assertThat(w).startsWith("broken.camel.yaml:1: Unknown node id: tto"),
-            w -> assertThat(w).startsWith("handle.old.camel.yaml:1: neither a handler nor a call"),
-            w -> assertThat(w).startsWith("more.camel.yml:3: neither the handler nor the call"),
-            w -> assertThat(w).startsWith("publish.camel.yaml:1: ").contains("edit-built-in"));
+            it -> assertThat(it).startsWith("broken.camel.yaml:1: Unknown node id: tto"),
+            it -> assertThat(it).startsWith("nightly.camel.yaml:1: neither the handler nor the call"));
 
     Files.delete(topicDir.resolve("handle.camel.yaml"));
-    check();
-    assertThat(warnings).as("in a topic's folder").last().asString().contains("edit-built-in");
+    assertThat(check()).hasSize(3).allMatch(it -> it.contains("has no handle.camel.yaml"));
   }
 
   @Test
@@ -198,10 +188,7 @@ class FurtherRoutesTest extends TwinboxTest {
   void unnamedRoutesGetReadableIdsUnlessAnIdempotencyKeyUsesTheRouteId() throws Exception {
     String post = "'sql:file:{{twinbox.topic-dir}}/post.sql'";
     file("handle", "to: %s, to: 'direct:apply'".formatted(post));
-    file(
-        "apply",
-        "to: %s, choice: {when: [{id: call, simple: 'true', steps: [to: {id: mine, uri: %1$s}]}]}"
-            .formatted(post));
+    topicFile("more.camel.yaml", route("apply", "to: %s, choice: {when: [{id: call, simple: 'true', steps: [to: {id: mine, uri: %1$s}]}]}".formatted(post)));
     file("call", "log: a");
     assertThat(ids())
         .contains("handle", "call-2", "direct-apply", "post.sql", "post.sql-2", "mine");

@@ -2,8 +2,8 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.command.check.FolderCheck;
 import io.twinbox.errors.Finding;
+import io.twinbox.testing.Checks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class HandlerGuardTest {
   }
 
   private String check() throws Exception {
-    return FolderCheck.check(topicDir, null, warning -> {}).stream()
+    return Checks.ofFiles(topicDir, null, warning -> {}).stream()
         .map(Finding::toString)
         .collect(Collectors.joining("\n"))
         .replace(topicDir + "/", "");

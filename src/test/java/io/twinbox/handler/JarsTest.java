@@ -2,11 +2,11 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
+import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ class JarsTest extends TwinboxTest {
     FileSystemUtils.copyRecursively(lib, topicDir.resolve("lib"));
     topicFile(
         "topic.properties",
-        "topic.name=orders\ntwinbox.consumer=ledger\ntwinbox.edition=0.10\ntwinbox.consume.repeat-call=23h");
+        "topic.name=orders\ntwinbox.consumer=ledger\ntwinbox.consume.repeat-call=23h");
     topicFile("business-tables.sql", STOCK);
   }
 
@@ -78,7 +78,7 @@ class JarsTest extends TwinboxTest {
   }
 
   private List<String> check() throws SQLException {
-    return FolderCheck.check(topicDir, null, warning -> warnings.add(warning.toString())).stream()
+    return Checks.ofFiles(topicDir, null, warning -> warnings.add(warning.toString())).stream()
         .map(Finding::toString)
         .toList();
   }

@@ -8,6 +8,7 @@ import io.twinbox.command.test.TestDatabase;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.OrdinaryCases.Case;
+import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ class OrdinaryRoutesTest {
       topic.name=orders
       twinbox.edition=0.10
       twinbox.consumer=ledger
+      subscription.name=ledger
       """;
 
   /** Unlike {@link Tables}, this does not repeat the migrations for each case. */
@@ -85,7 +87,8 @@ class OrdinaryRoutesTest {
     }
     TestDatabase tables = new OwnTables(DATABASE, files.get("business-tables.sql"));
 
-    List<Object> problems = new ArrayList<>(TopicTests.checkWithTables(dir, tables, note -> {}));
+    List<Object> problems =
+        new ArrayList<>(TopicTests.checkWithTables(new FolderCheck(dir, warning -> {}), tables));
     if (problems.isEmpty()) {
       assertThat(TopicTests.run(dir, () -> tables, Map.of()))
           .singleElement()
@@ -104,7 +107,7 @@ class OrdinaryRoutesTest {
     Files.writeString(edit.route().fileIn(dir), edit.addTo(edit.route().newCopy()));
 
     List<Finding> findings = new ArrayList<>();
-    findings.addAll(FolderCheck.check(dir, null, findings::add));
+    findings.addAll(Checks.ofFiles(dir, null, findings::add));
 
     assertThat(findings).isEmpty();
   }

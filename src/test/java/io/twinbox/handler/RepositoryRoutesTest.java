@@ -2,7 +2,7 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.command.check.FolderCheck;
+import io.twinbox.testing.Checks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class RepositoryRoutesTest {
   @Test
   void topicsPassTheCheck() throws Exception {
     for (Path handler : files("topics")) {
-      assertThat(FolderCheck.check(handler.getParent(), null, warning -> {})).isEmpty();
+      assertThat(Checks.ofFiles(handler.getParent(), null, warning -> {})).isEmpty();
     }
   }
 }

@@ -215,16 +215,21 @@ class RouteCopyTest {
       apply-handle    | to: micrometer:summary:a?value=${body[total]}        | move the step into the handler
       apply-handle    | to: sql:SELECT :#${body[total]}?noop=true            | move the step into the handler
       """)
-  void aStepThatCanNeverWorkGetsANote(String before, String step, String advice)
+  void aStepThatCanNeverWorkIsRefusedUnlessItOnlyObserves(String before, String step, String advice)
       throws IOException {
     EditableRoute route = EditableRoute.named(before.split("-", 2)[0]).orElseThrow();
     Files.writeString(route.fileIn(dir), CopyEdits.before(before, step, route.newCopy()));
 
-    assertThat(new RouteCopy(camel, route, dir).guard(TopicCheck.NO_DATABASE, null))
-        .singleElement()
-        .matches(Finding::staysNote)
-        .asString()
-        .contains("can never work", advice);
+    RouteCopy copy = new RouteCopy(camel, route, dir);
+    if (step.matches("(setHeader|to: sql).*")) {
+      assertThatThrownBy(() -> copy.guard(TopicCheck.NO_DATABASE, null))
+          .hasMessageContainingAll("can never work", advice);
+    } else {
+      assertThat(copy.guard(TopicCheck.NO_DATABASE, null))
+          .singleElement()
+          .asString()
+          .contains("can never work", advice);
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.StandIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +22,7 @@ class SettingTest {
   @Test
   void aMissingSecretIsReportedAtStartup() {
     MockEnvironment environment =
-        new MockEnvironment().withProperty("provider.url", "https://a.example");
+        new MockEnvironment().withProperty("provider.url", "https://a.example").withProperty(StandIn.URL, "");
     ConsumerFolder folder =
         new ConsumerFolder(
             TopicCamel.create(environment, new PGSimpleDataSource()), Path.of("topics/charges"));

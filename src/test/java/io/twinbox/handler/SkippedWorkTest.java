@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.errors.Causes;
-import io.twinbox.errors.Finding;
 import io.twinbox.testing.Handlers;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -25,13 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Tests that, with edition 0.10, a handler does not skip a value or a step by accident. */
+/** Tests that a handler does not skip a value or a step by accident. */
 class SkippedWorkTest {
 
   private static final DataSource DATABASE = TwinboxTest.dataSource(TwinboxTest.createDatabase());
 
-  @AutoClose private static final Handlers OLDER = withEdition("0.9");
-  @AutoClose private static final Handlers CURRENT = withEdition("0.10");
+  @AutoClose private static final Handlers HANDLERS = new Handlers(new MockEnvironment(), DATABASE);
 
   private static final String PARSE = "- unmarshal: {json: {}}\n- ";
   private static final String COUPON = "setHeader: {name: coupon, simple: '${body[coupon]}'} THEN ";
@@ -56,10 +54,6 @@ class SkippedWorkTest {
     }
   }
 
-  private static Handlers withEdition(String edition) {
-    return new Handlers(new MockEnvironment().withProperty("twinbox.edition", edition), DATABASE);
-  }
-
   @BeforeAll
   static void createSchema() {
     new JdbcTemplate(DATABASE)
@@ -71,9 +65,9 @@ class SkippedWorkTest {
   }
 
   /** Returns the handler's error, or else "applied". */
-  private String outcome(Handlers handlers, String steps) {
-    handlers.load(dir, PARSE + steps.replace(" THEN ", "\n- ").replace("FEES", FEES));
-    Exchange result = handlers.run(PAYLOAD.getBytes(UTF_8), Map.of());
+  private String outcome(String steps) {
+    HANDLERS.load(dir, PARSE + steps.replace(" THEN ", "\n- ").replace("FEES", FEES));
+    Exchange result = HANDLERS.run(PAYLOAD.getBytes(UTF_8), Map.of());
     return result.isFailed() ? Causes.describe(result.getException()) : "applied";
   }
 
@@ -123,10 +117,9 @@ class SkippedWorkTest {
   void anAbsentValueEntersAStatementOrASplitOnlyIfItIsOptional(String value, String steps) {
     String optional = "${optional(%s)}".formatted(value);
 
-    assertThat(outcome(CURRENT, steps.replace("VALUE", value)))
+    assertThat(outcome(steps.replace("VALUE", value)))
         .contains("because " + value, "Fix the data first", optional);
-    assertThat(outcome(CURRENT, steps.replace("VALUE", optional))).isEqualTo("applied");
-    assertThat(outcome(OLDER, steps.replace("VALUE", value))).isEqualTo("applied");
+    assertThat(outcome(steps.replace("VALUE", optional))).isEqualTo("applied");
   }
 
   @ParameterizedTest
@@ -145,7 +138,7 @@ class SkippedWorkTest {
         "split: {simple: '${body[empty]}', steps: [log: a]}"
       })
   void anExplicitNullADefaultAndAnEmptyListAreValues(String steps) {
-    assertThat(outcome(CURRENT, steps)).isEqualTo("applied");
+    assertThat(outcome(steps)).isEqualTo("applied");
   }
 
   @ParameterizedTest
@@ -168,7 +161,7 @@ class SkippedWorkTest {
         "to: 'sql:SELECT 5?outputType=SelectOne&outputHeader=coupon' THEN to: 'sql:CALL book(:#coupon)'"
       })
   void aHeaderThatIsNullMayBeTestedLoggedReplacedOrRemoved(String steps) {
-    assertThat(outcome(CURRENT, COUPON + steps)).isEqualTo("applied");
+    assertThat(outcome(COUPON + steps)).isEqualTo("applied");
   }
 
   @ParameterizedTest
@@ -209,8 +202,7 @@ class SkippedWorkTest {
         "to: 'class:java.lang.StringBuilder?method=toString'"
       })
   void whatIsBuiltFromAHeaderThatIsNullReachesNoStatement(String step) {
-    assertThat(
-            outcome(CURRENT, COUPON + step + " THEN removeHeader: coupon THEN to: 'sql:SELECT 1'"))
+    assertThat(outcome(COUPON + step + " THEN removeHeader: coupon THEN to: 'sql:SELECT 1'"))
         .containsPattern("The statement was not run, because .* is (missing|null)");
   }
 
@@ -230,9 +222,9 @@ class SkippedWorkTest {
     String withRow = steps.replace("LOOKUP", lookup.formatted(true));
     String withoutRow = steps.replace("LOOKUP", lookup.formatted(false));
 
-    assertThat(outcome(CURRENT, withRow)).isEqualTo("applied");
-    assertThat(outcome(CURRENT, withoutRow)).containsAnyOf("is null", "Cannot find key");
-    assertThat(outcome(CURRENT, withRow + " THEN " + withoutRow))
+    assertThat(outcome(withRow)).isEqualTo("applied");
+    assertThat(outcome(withoutRow)).containsAnyOf("is null", "Cannot find key");
+    assertThat(outcome(withRow + " THEN " + withoutRow))
         .containsAnyOf("is null", "Cannot find key");
   }
 
@@ -241,21 +233,21 @@ class SkippedWorkTest {
     String steps =
         "to: {uri: 'sql:SELECT %s FROM customer?outputType=SelectOne', variableReceive: p} THEN to: 'sql:CALL book(:#p)'";
 
-    assertThat(outcome(CURRENT, steps.formatted("max(vat)")))
+    assertThat(outcome(steps.formatted("max(vat)")))
         .contains("${variable.p} is null", "write ${optional(${variable.p})}");
-    assertThat(outcome(CURRENT, steps.formatted("coalesce(max(vat), 0)"))).isEqualTo("applied");
+    assertThat(outcome(steps.formatted("coalesce(max(vat), 0)"))).isEqualTo("applied");
   }
 
   @Test
   void aMetersTagsCannotComeFromAHeaderBecauseCamelWouldRunTheirText() {
     assertThatThrownBy(
-            () -> outcome(CURRENT, "setHeader: {name: CamelMetricsTags, simple: '${body[tags]}'}"))
+            () -> outcome("setHeader: {name: CamelMetricsTags, simple: '${body[tags]}'}"))
         .hasMessageContaining("that text is run as a template");
   }
 
   @Test
   void aMeterThatFailsDoesNotFailTheMessage() {
-    assertThat(outcome(CURRENT, "to: 'micrometer:counter:lines?increment=${body[lines][7]}'"))
+    assertThat(outcome("to: 'micrometer:counter:lines?increment=${body[lines][7]}'"))
         .isEqualTo("applied");
   }
 
@@ -264,20 +256,16 @@ class SkippedWorkTest {
       strings = {
         "split: {simple: '${body[lines]}', steps: [filter: {simple: '${body[sku]} == 0', steps: [stop: {}]}]}",
         "multicast: {steps: [stop: {}, log: a]}",
+        "loop: {constant: 3, steps: [stop: {}]}",
         "split: {simple: '${body[lines]}', steps: [to: 'direct:line']}",
         "multicast: {steps: [enrich: {constant: 'direct:skip'}]}"
       })
-  void aStopBelowASplitOrAMulticastIsRefusedAndOlderEditionsGetANote(String steps)
-      throws IOException {
+  void aStopBelowASplitAMulticastOrALoopIsRefused(String steps) throws IOException {
     writeRoutesThatStop();
 
-    assertThatThrownBy(() -> outcome(CURRENT, steps))
+    assertThatThrownBy(() -> outcome(steps))
         .hasMessageContaining("this `stop` also skips the remaining parts")
         .hasMessageContaining("`filter`");
-    assertThat(OLDER.load(dir, PARSE + steps))
-        .filteredOn(note -> note.problem().contains("`stop`"))
-        .singleElement()
-        .matches(Finding::staysNote);
   }
 
   @ParameterizedTest
@@ -287,8 +275,7 @@ class SkippedWorkTest {
         "setBody: {simple: '${body[%s]}'} THEN to: 'sql:CALL book(:#sku)?batch=true'"
             .formatted(field);
 
-    assertThat(outcome(CURRENT, steps)).contains("its list is missing or null");
-    assertThat(outcome(OLDER, steps)).isEqualTo("applied");
+    assertThat(outcome(steps)).contains("its list is missing or null");
   }
 
   @Test
@@ -296,23 +283,14 @@ class SkippedWorkTest {
     String steps =
         "to: 'sql:SELECT 1 WHERE false?outputType=SelectOne&outputHeader=price' THEN to: 'sql:CALL book(:#price)'";
 
-    assertThat(outcome(CURRENT, steps)).contains("${header.price} is null");
-  }
-
-  @Test
-  void aStopInALoopGetsAWarning() {
-    assertThat(CURRENT.load(dir, "- loop: {constant: 3, steps: [stop: {}]}"))
-        .singleElement()
-        .returns("0.10", Finding::warningSince);
+    assertThat(outcome(steps)).contains("${header.price} is null");
   }
 
   @Test
   void aStopAfterASplitIsAllowed() throws IOException {
     writeRoutesThatStop();
 
-    assertThat(
-            outcome(
-                CURRENT, "split: {simple: '${body[lines]}', steps: [log: a]} THEN to: direct:line"))
+    assertThat(outcome("split: {simple: '${body[lines]}', steps: [log: a]} THEN to: direct:line"))
         .isEqualTo("applied");
   }
 

@@ -32,16 +32,14 @@ class OutsideCallsTest {
         "CREATE TABLE stock (n int); SELECT outbox_put('orders', '{\"total\": 5}', event_key => 'a');");
     consumer(
         "new",
-        "0.9",
         """
         to: 'https://pay.invalid/a?oauth2ClientId=a&oauth2ClientSecret=b&oauth2TokenEndpoint=https://login.invalid/token',
          to: 'http://localhost:1/b?proxyHost=proxy.invalid&proxyPort=3128',
          setHeader: {name: CamelHttpUri, constant: 'http://192.0.2.1/c'}, to: '{{provider.url}}'""");
-    consumer("allowed", "0.9", "to: 'https://allowed.invalid'");
-    consumer("old", "0.7", "to: 'https://old.invalid'");
+    consumer("allowed", "to: 'https://allowed.invalid'");
+
     consumer(
         "misspelt",
-        "0.9",
         "unmarshal: {json: {}}, setBody: {simple: '${body[totl]}'}, to: '{{provider.url}}'");
     Path log = temp.resolve("run.log");
 
@@ -68,7 +66,6 @@ class OutsideCallsTest {
                       .contains(
                           "new got {\"id\": \"charge-1\"}",
                           "unknown host allowed.invalid",
-                          "unknown host old.invalid",
                           "The UPDATE changed no row",
                           "${body[totl]} is missing"));
     } finally {
@@ -87,12 +84,11 @@ class OutsideCallsTest {
    * Writes the files of a consumer that calls an external service. The setting
    * twinbox.consume.repeat-call is left out, because a local run does not require it.
    */
-  private void consumer(String name, String edition, String call) throws IOException {
+  private void consumer(String name, String call) throws IOException {
     Path dir = Files.createDirectory(project.resolve(name));
     Files.writeString(
         dir.resolve("topic.properties"),
-        "topic.name=orders\nsubscription.name=%s\ntwinbox.consumer=%1$s\ntwinbox.edition=%s"
-            .formatted(name, edition));
+        "topic.name=orders\nsubscription.name=%s\ntwinbox.consumer=%1$s".formatted(name));
     Files.writeString(
         dir.resolve("call.camel.yaml"),
         "- from: {uri: 'direct:call', steps: [%s]}".formatted(call));

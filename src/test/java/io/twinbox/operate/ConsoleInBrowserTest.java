@@ -108,7 +108,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
       String refund = jdbc.queryForObject(emit, String.class, "refunds");
       try (TwinboxProcess twinbox =
           configure(TwinboxProcess.classes("refusal"), "dispatch,consume,maintain")
-              .with("PROVIDER_URL", provider.url(), "PROVIDER_KEY", "sk_4eC39HqLyjWD")
+              .with(providerVariable(), provider.url(), "PROVIDER_KEY", "sk_4eC39HqLyjWD")
               .with("BIGQUERY_EMULATOR_HOST", provider.url(), "TWINBOX_SOURCE", "")
               .with("SERVER_ADDRESS", "127.0.0.1", "TWINBOX_OPERATE_LOGIN_REQUIRED", "false")
               .with("TWINBOX_OPERATE_SHOW_PAYLOADS", "true")

@@ -223,7 +223,7 @@ ORDER BY currency
 
   @Test
   void maxEventsLimitsAWholeBackfillEvenAcrossRestarts() {
-    set("twinbox.edition", "0.9");
+
     set("twinbox.produce.max-events", 5);
     set("twinbox.produce.from", AT);
     set("twinbox.produce.until", "2026-03-01T10:00:12Z");

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hashing;
-import io.twinbox.command.check.FolderCheck;
 import io.twinbox.errors.Finding;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.local.provider.LocalProvider.Request;
+import io.twinbox.testing.Checks;
 import io.twinbox.testing.Manual;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class SendWebhooksTest extends TwinboxTest {
     Files.delete(topicDir.resolve("post.sql"));
     jdbc.execute(block("Store the URLs and secrets", "sql"));
     topicFile("sign.sql", block("Write the call", "sql"));
-    topicFile("topic.properties", "twinbox.edition=0.10\n" + block("Write the call", "properties"));
+    topicFile("topic.properties", block("Write the call", "properties"));
     topicFile("handle.camel.yaml", block("Record the delivery", "yaml"));
     healthy.answerWith(request -> new Answer(200, "ok"));
     refusing.answerWith(request -> new Answer(410, "gone"));
@@ -73,7 +73,7 @@ class SendWebhooksTest extends TwinboxTest {
   void theWebhookExampleIsValidAndAcceptsOnlyPlainHttpsUrls() throws Exception {
     topicFile("call.camel.yaml", CALL);
     List<Finding> warnings = new ArrayList<>();
-    assertThat(FolderCheck.check(topicDir, jdbc.getDataSource(), warnings::add)).isEmpty();
+    assertThat(Checks.ofFiles(topicDir, jdbc.getDataSource(), warnings::add)).isEmpty();
     assertThat(warnings).isEmpty();
 
     emitFor("P-1", "https://a.example:8443/in?token=a%2Fb");

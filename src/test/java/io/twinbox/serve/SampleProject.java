@@ -44,7 +44,7 @@ public record SampleProject(Path root) {
       String[] names = folder.split("/", 2);
       project.set(
           folder,
-          "topic.name=%s\nsubscription.name=%s\ntwinbox.consumer=%2$s\ntwinbox.edition=0.7"
+          "topic.name=%s\nsubscription.name=%s\ntwinbox.consumer=%2$s"
               .formatted(names[0], names[1]));
     }
     for (String folder : List.of("orders/payments", "orders/warehouse", "stock/mail")) {

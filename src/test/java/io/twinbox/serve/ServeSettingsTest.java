@@ -261,7 +261,7 @@ class ServeSettingsTest {
         Files.createDirectory(root.resolve("deploy")).resolve("cloud-run.tf"),
         inputs.replace(';', '\n'));
 
-    assertThat(ConnectionsCheck.check(root))
+    assertThat(ConnectionsCheck.check(root, note -> {}))
         .hasSize(findings)
         .allMatch(finding -> finding.remedy().contains("connections = 25"));
   }

@@ -222,7 +222,7 @@ final class Project implements AutoCloseable {
     if (!parts.contains(part)) {
       parts.add(part);
     }
-    part.settings.putAll(Map.of("topic.name", part.topic, "twinbox.edition", "0.10"));
+    part.settings.put("topic.name", part.topic);
     tell("deploy %s with %s".formatted(part.settings, part.files.keySet()));
     Path project = part.isElsewhere ? root.resolveSibling(root.getFileName() + "-other") : root;
     Path dir = Files.createDirectories(project.resolve("topics").resolve(part.name));

@@ -11,6 +11,7 @@ import com.google.pubsub.v1.Subscription;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.twinbox.TwinboxApplication;
+import io.twinbox.files.TopicFile;
 import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.pubsub.LocalPubSub;
@@ -22,6 +23,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -65,6 +67,9 @@ public abstract class TwinboxTest {
 
   /** For tests of an outage. In others, a stall of the machine must not look like one. */
   protected static final String IMPATIENT_POOL = "spring.datasource.hikari.connection-timeout=1000";
+
+  private static final Map<String, String> CHOICES =
+      Map.of("twinbox.produce.from", "1970-01-01T00:00:00Z", "twinbox.consume.repeat-call", "23h");
 
   private static final LocalPostgres POSTGRES = startPostgres();
 
@@ -214,6 +219,21 @@ public abstract class TwinboxTest {
     Files.writeString(topicDir.resolve(name), text);
   }
 
+  /** Lets the consumer take provider.url from its own variable, and returns that variable's name. */
+  protected String providerVariable() {
+    String line = "provider.url=${LEDGER_PROVIDER_URL:https://provider.invalid}";
+    Path file = topicDir.resolve("topic.properties");
+    String text = Files.exists(file) ? TopicFile.read(file) : "";
+    try {
+      if (!text.contains(line)) {
+        Files.writeString(file, text.replaceAll("(?m)^provider\\.url=.*", "") + "\n" + line + "\n");
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return "LEDGER_PROVIDER_URL";
+  }
+
   protected void createTopicAndSubscription() {
     createTopicAndSubscription(false);
   }
@@ -267,7 +287,18 @@ public abstract class TwinboxTest {
     return process;
   }
 
+  /** Adds the settings that a team has to choose, unless the test's topic.properties has them. */
   private Map<String, String> settings(String routes) {
+    Map<String, String> settings = new HashMap<>(CHOICES);
+    Path file = topicDir.resolve("topic.properties");
+    settings
+        .keySet()
+        .removeIf(name -> Files.exists(file) && TopicFile.beginning(file).contains(name));
+    settings.putAll(namesAndServices(routes));
+    return settings;
+  }
+
+  private Map<String, String> namesAndServices(String routes) {
     return Map.ofEntries(
         entry("twinbox.routes", routes),
         entry("twinbox.topic-dir", topicDir.toString()),

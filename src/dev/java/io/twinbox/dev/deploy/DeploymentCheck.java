@@ -1,12 +1,12 @@
 package io.twinbox.dev.deploy;
 
 import io.twinbox.command.reconcile.TotalsFiles;
-import io.twinbox.config.Edition;
 import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
+import io.twinbox.serve.Folder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ public final class DeploymentCheck {
       }
     }
     found.forEach(warnings);
-    return check.mistakes;
+    return check.mistakes.stream().distinct().toList();
   }
 
   public static Map<String, String> accounts(Path folder) {
@@ -86,12 +86,13 @@ public final class DeploymentCheck {
     Map.of("handle.camel.yaml", "consume", "query.sql", "produce")
         .forEach(
             (file, process) -> {
-              if (Files.exists(folder.resolve(file)) && !runs(process)) {
-                warnings.accept(
+              if (Files.exists(folder.resolve(file))
+                  && !TopicFile.read(folder.resolve(OVERLAY)).contains("processes/" + process)) {
+                mistakes.add(
                     finding(
                         folder.resolve(OVERLAY),
                         "No process here runs " + file,
-                        "Add processes/%s to resources, unless it runs elsewhere."
+                        "Add processes/%s to resources. If it runs elsewhere, add that line as a comment."
                             .formatted(process)));
               }
             });
@@ -99,13 +100,13 @@ public final class DeploymentCheck {
       checkReconcile(warnings);
     } else if (!Folders.totals(folder).isEmpty()
         && environments().stream().noneMatch(Environment::hasCloudRun)
-        && !Edition.isSet(TopicSettings.read(folder, Map.of()), "twinbox.reconcile.scheduled")) {
-      warnings.accept(
+        && !TopicSettings.isSet(
+            TopicSettings.read(folder, Map.of()), "twinbox.reconcile.scheduled")) {
+      mistakes.add(
           finding(
-                  folder.resolve(OVERLAY),
-                  "This consumer has totals, but no job compares them",
-                  "Add components/reconcile (docs/deploy.md#reconcile-every-night). If serve or your own job runs reconcile, set twinbox.reconcile.scheduled=true.")
-              .asNoteBefore(Edition.V0_9));
+              folder.resolve(OVERLAY),
+              "This consumer has totals, but no job compares them",
+              "Add components/reconcile (docs/deploy.md#reconcile-every-night). If serve or your own job runs reconcile, set twinbox.reconcile.scheduled=true."));
     }
     Path settings = folder.resolve("topic.properties");
     if (overlay.contains("components/scale-")
@@ -167,7 +168,7 @@ public final class DeploymentCheck {
     Path file = environment.dir().resolve("main.tf");
     String terraform = withoutHashComments(file);
     String entry = "(?<![\\w-])\"?" + Pattern.quote(name) + "\"? *= *\\{";
-    String subscription = TopicSettings.read(folder, Map.of()).getProperty("subscription.name");
+    String subscription = Folder.readNames(folder).subscription();
     boolean hasDatasets = has(terraform, entry + "[^}]*reconcile_datasets" + NOT_EMPTY);
     boolean hasAccount = hasDatasets || has(terraform, entry + "[^}]*reconcile *= *true");
     boolean readsBigQuery = !TotalsFiles.in(folder).stream().allMatch(TotalsFiles::isInPostgres);
@@ -177,17 +178,10 @@ public final class DeploymentCheck {
     } else if (runs("produce") && !has(terraform, entry + "[^}]*\\bdatasets" + NOT_EMPTY)) {
       missing = "the datasets that the query of %s reads".formatted(name);
     } else if (runs("consume")
+        && subscription.matches("[^$]+")
         && !name.equals(subscription)
         && !has(terraform, entry + "[^}]*\"" + Pattern.quote(subscription) + "\"")) {
-      if (!subscription.isEmpty()) {
-        missing = "subscription = \"%s\" for %s".formatted(subscription, name);
-      } else if (Files.exists(file)) {
-        warnings.accept(
-            finding(
-                folder.resolve("topic.properties"),
-                "subscription.name is not set, and a consumer does not start without it",
-                "Set it to the name of this consumer's Pub/Sub subscription."));
-      }
+      missing = "subscription = \"%s\" for %s".formatted(subscription, name);
     } else if (reconciles() && !readsBigQuery && !hasAccount && !isServed) {
       missing = "reconcile = true for " + name;
     } else if (reconciles() && readsBigQuery && !hasDatasets) {
@@ -206,11 +200,11 @@ public final class DeploymentCheck {
       checkDatasets(environment, entry, warnings);
     }
     if (runs("consume") && has(terraform, entry)) {
-      checkRetention(environment, entry, warnings);
+      checkRetention(environment, entry);
     }
   }
 
-  private void checkRetention(Environment environment, String entry, Consumer<Finding> warnings) {
+  private void checkRetention(Environment environment, String entry) {
     Path file = environment.dir().resolve("main.tf");
     Matcher given =
         Pattern.compile(entry + "[^}]*\\bretention_days *= *(\\w+)")
@@ -223,7 +217,7 @@ public final class DeploymentCheck {
             SubscriptionProperties.of(TopicSettings.read(folder, new HashMap<>(variables)))
                 .retention());
     if (days.matches("\\d+") && !setting.equals(days + "d")) {
-      warnings.accept(
+      mistakes.add(
           finding(
               folder.resolve("topic.properties"),
               "twinbox.subscription.retention is %s, but the subscription in %s keeps messages for %s days"
@@ -251,12 +245,11 @@ public final class DeploymentCheck {
         if (!listed.replace('"' + own, "\"").contains('"' + dataset + '"')) {
           warnings.accept(
               new Finding(
-                      file.toString(),
-                      Finding.line(terraform, list.start(1)),
-                      "%s reads the dataset %s, to which Terraform gives no access"
-                          .formatted(query, dataset),
-                      "Add \"%s\" to %s.".formatted(dataset, input))
-                  .asNote());
+                  file.toString(),
+                  Finding.line(terraform, list.start(1)),
+                  "%s reads the dataset %s, to which Terraform gives no access"
+                      .formatted(query, dataset),
+                  "Add \"%s\" to %s.".formatted(dataset, input)));
         }
       }
     }

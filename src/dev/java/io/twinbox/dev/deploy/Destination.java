@@ -1,9 +1,8 @@
 package io.twinbox.dev.deploy;
 
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.QueryText;
 import io.twinbox.config.SettingNames;
-import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,7 +36,7 @@ public record Destination(Path folder, String setting, String value) {
     settings.removeIf(
         name ->
             name.matches("(twinbox|spring|management)\\..*")
-                || !(name.equals(Edition.PROVIDER)
+                || !(name.equals(OwnVariables.PROVIDER)
                     || file.getProperty(name).matches("(?is).*https?://.*")));
     queries(folder).forEach(query -> settings.addAll(QueryText.settingsIn(query)));
     return settings.stream()
@@ -55,10 +53,10 @@ public record Destination(Path folder, String setting, String value) {
    * environment variable PROVIDER_URL overrides provider.url in every folder.
    */
   boolean isSharedAmong(List<Destination> all) {
-    boolean isProvider = setting.equals(Edition.PROVIDER);
+    boolean isProvider = setting.equals(OwnVariables.PROVIDER);
     return variable().equals(SettingNames.variable(setting))
         && (isProvider || value.contains("://"))
-        && (isProvider && Edition.includes(TopicSettings.read(folder, Map.of()), Edition.V0_7)
+        && (isProvider
             || all.stream().anyMatch(other -> other.setting.equals(setting) && !equals(other)));
   }
 

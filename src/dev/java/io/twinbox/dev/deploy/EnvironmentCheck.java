@@ -3,7 +3,7 @@ package io.twinbox.dev.deploy;
 import static io.twinbox.dev.deploy.Environment.withoutComments;
 
 import io.twinbox.command.check.Kustomization;
-import io.twinbox.config.Edition;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
@@ -31,16 +31,17 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 public final class EnvironmentCheck {
 
   private static final String SHARING_REMEDY =
-      "Do not share this between environments (docs/staging.md).";
+      "Do not share this between environments (docs/staging.md). If you have to, put the comment `# shared on purpose` above it.";
 
-  /** The warnings form a set, because two environments can produce the same warning. */
-  private final Set<Finding> warnings = new LinkedHashSet<>();
+  /** Two environments can have the same mistake. */
+  private final Set<Finding> mistakes = new LinkedHashSet<>();
 
   private final Set<String> notes = new LinkedHashSet<>();
 
   private EnvironmentCheck() {}
 
-  public static void check(List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {
+  public static List<Finding> check(
+      List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {
     EnvironmentCheck check = new EnvironmentCheck();
     Path here = Folders.absolute(Path.of(""));
     for (Path project :
@@ -51,8 +52,8 @@ public final class EnvironmentCheck {
         warnings.accept("The environments are not compared: " + e.getMessage());
       }
     }
-    check.warnings.forEach(warnings);
     check.notes.forEach(notes);
+    return List.copyOf(check.mistakes);
   }
 
   private void checkProject(Path project) {
@@ -78,8 +79,8 @@ public final class EnvironmentCheck {
   }
 
   /**
-   * Warns if a kustomize overlay copies an environment into another Google project. The copy would
-   * still use the original's service accounts and image.
+   * Reports a kustomize overlay that copies an environment into another Google project. The copy
+   * would still use the original's service accounts and image.
    */
   private void findOverlays(Path dir, List<Environment> all, int depth) {
     Path file = dir.resolve(Kustomization.FILE);
@@ -89,7 +90,7 @@ public final class EnvironmentCheck {
               .anyMatch(Folders.absolute(base.dir())::equals)
           && (withoutComments(file).contains(Environment.PROJECT)
               || !new Environment(dir).googleProject().isEmpty())) {
-        warn(
+        report(
             file,
             "resources",
             "This overlay keeps the Google accounts and the image of %s, and each setting that it does not replace"
@@ -109,7 +110,7 @@ public final class EnvironmentCheck {
     if (Files.exists(file)
         && one.hasKubernetes()
         && !withoutComments(one.dir().resolve(Kustomization.FILE)).contains(Environment.SETTINGS)) {
-      warn(
+      report(
           one.dir().resolve(Kustomization.FILE),
           "envs",
           "%s is not listed, so the pods do not get its variables".formatted(Environment.SETTINGS),
@@ -130,7 +131,7 @@ public final class EnvironmentCheck {
         .filter(used -> used.isSharedAmong(destinations))
         .forEach(used -> missing.remove(used.variable()));
     for (String name : missing) {
-      warn(
+      report(
           Files.exists(file) ? file : one.dir().resolve(Kustomization.FILE),
           name,
           variables.containsKey(name)
@@ -142,7 +143,7 @@ public final class EnvironmentCheck {
     destinations.forEach(used -> checkCloudRun(one, used));
   }
 
-  /** Warns if one environment variable would override the URL or dataset of several folders. */
+  /** Reports an environment variable that would override the URL or dataset of several folders. */
   private void findSharedVariables(Environment one) {
     List<Destination> all = destinations(one);
     boolean isAlone = one.others().isEmpty();
@@ -159,17 +160,13 @@ public final class EnvironmentCheck {
       if (!isReplaced && !(used.isSharedAmong(all) && (value != null || !isAlone))) {
         continue;
       }
-      Finding finding = needsOwnVariable(used, one, value != null);
-      boolean passedBefore = isAlone || !isReplaced && value != null && !value.isEmpty();
-      boolean isCurrent =
-          Edition.includes(TopicSettings.read(used.folder(), Map.of()), Edition.V0_7);
-      warnings.add(passedBefore && !isCurrent ? finding.asNote() : finding);
+      mistakes.add(needsOwnVariable(used, one, value != null));
     }
   }
 
   private static Finding needsOwnVariable(Destination used, Environment one, boolean isSet) {
     String name = SettingNames.variable(used.setting());
-    String own = Edition.ownVariable(TopicSettings.read(used.folder(), Map.of()), used.setting());
+    String own = OwnVariables.name(TopicSettings.read(used.folder(), Map.of()), used.setting());
     return finding(
         used.folder().resolve("topic.properties"),
         used.setting(),
@@ -181,14 +178,14 @@ public final class EnvironmentCheck {
                 .formatted(used.setting(), own));
   }
 
-  /** Warns if a Cloud Run job lacks a dataset variable. Jobs do not get the pods' variables. */
+  /** Reports a Cloud Run job that lacks a dataset variable. Jobs do not get the pods' variables. */
   private void checkCloudRun(Environment one, Destination used) {
     for (Path job : Folders.list(one.dir(), "*.y*ml")) {
       if (withoutComments(job).contains("run.googleapis.com")
           && withoutComments(job).contains("name: " + Folders.name(used.folder()) + "-produce")
           && !used.value().contains("://")
           && !withoutComments(job).contains(used.variable())) {
-        warn(job, "env:", "This job does not set " + used.variable(), "Add it to env.");
+        report(job, "env:", "This job does not set " + used.variable(), "Add it to env.");
       }
     }
   }
@@ -197,17 +194,17 @@ public final class EnvironmentCheck {
     for (Path route : Folders.list(folder, "*.camel.yaml")) {
       for (String step :
           find("\\b(uri|toD?|constant):.*\\bhttps?:(//)?[\\w\\[]", withoutComments(route))) {
-        warn(route, step, "Every environment calls this address", "Use {{provider.url}}.");
+        report(route, step, "Every environment calls this address", "Use {{provider.url}}.");
       }
     }
     for (Path query : Destination.queries(folder)) {
       String sql = TopicFile.read(query).replaceAll("\\{\\{[\\w.-]+}}", "SETTING");
       for (TableName table : new QueryTables(sql).all()) {
-        // Warn only of a hard-coded Google project id. Placeholders were replaced above with
+        // Report only a hard-coded Google project id. Placeholders were replaced above with
         // upper-case text, so they do not match.
         if (table.project().matches("(?!bigquery-public-data)[a-z0-9.-]+")
             && !table.dataset().equalsIgnoreCase("INFORMATION_SCHEMA")) {
-          warn(
+          report(
               query,
               table.project(),
               "Every environment reads " + table,
@@ -218,7 +215,7 @@ public final class EnvironmentCheck {
   }
 
   /**
-   * Warns of topics and consumers that {@code other} deploys, but {@code one} does not. An entry
+   * Reports topics and consumers that {@code other} deploys, but {@code one} does not. An entry
    * that is commented out in kustomization.yaml counts as left out on purpose.
    */
   private void findMissingFolders(Environment one, Environment other) {
@@ -227,7 +224,7 @@ public final class EnvironmentCheck {
       String path = Folders.absolute(one.dir()).relativize(Folders.absolute(folder)).toString();
       if (!one.hasCloudRun()
           && find(Pattern.quote(path) + "/?(?![\\w/.-])", TopicFile.read(file)).isEmpty()) {
-        warn(
+        report(
             file,
             "resources",
             "%s deploys %s, but %s does not".formatted(other, path, one),
@@ -236,7 +233,7 @@ public final class EnvironmentCheck {
     }
   }
 
-  /** Warns of uses of another environment's Google project. Sharing an image is allowed. */
+  /** Reports uses of another environment's Google project. Sharing an image is allowed. */
   private void findProjectOf(Environment other, Environment one) {
     String project = other.googleProject();
     if (project.isEmpty() || project.equals(one.googleProject())) {
@@ -248,7 +245,7 @@ public final class EnvironmentCheck {
     for (Path file : files) {
       String id = "(?<![\\w-]|pkg\\.dev/|gcr\\.io/)" + Pattern.quote(project) + "(?![\\w-]).*";
       for (String use : find(id, withoutComments(file))) {
-        warn(
+        report(
             file,
             use,
             "%s uses %s, the Google project of %s".formatted(one, project, other),
@@ -264,7 +261,7 @@ public final class EnvironmentCheck {
         List.of(Environment.PROJECT, "CLOUD_SQL_INSTANCE", "SPRING_DATASOURCE_URL")) {
       // Two environments may share a localhost URL, as it leads to each pod's own Cloud SQL proxy.
       if (same.containsKey(name) && !same.get(name).matches(".*//(127\\.0\\.0\\.1|localhost).*")) {
-        warn(
+        report(
             one.dir().resolve("environment.properties"),
             name,
             "%s has the same %s as %s".formatted(one, name, other),
@@ -272,15 +269,15 @@ public final class EnvironmentCheck {
       }
     }
     if (!Collections.disjoint(states(one), states(other))) {
-      warn(
+      report(
           one.dir().resolve("main.tf"),
           "backend",
           "%s has the same Terraform state as %s, whose resources it would replace"
               .formatted(one, other),
           SHARING_REMEDY);
     }
-    // Two environments may share a URL, topic or dataset on purpose, so print a note and not a
-    // warning. For example, Stripe has one URL for test and live payments.
+    // Two environments may share a URL, topic or dataset on purpose, so print only a note.
+    // For example, Stripe has one URL for test and live payments.
     Set<String> shared =
         new TreeSet<>(find("\"(projects/[^\"$]+|[\\w-]+\\.[a-zA-Z_]\\w*)\"", terraform(one)));
     shared.removeIf(name -> !terraform(other).contains(name));
@@ -325,8 +322,15 @@ public final class EnvironmentCheck {
     return Pattern.compile(pattern).matcher(text).results().map(MatchResult::group).toList();
   }
 
-  private void warn(Path file, String at, String problem, String remedy) {
-    warnings.add(finding(file, at, problem, remedy));
+  private void report(Path file, String at, String problem, String remedy) {
+    Finding mistake = finding(file, at, problem, remedy);
+    String above =
+        Files.exists(file) && mistake.line() > 1
+            ? TopicFile.read(file).lines().toList().get(mistake.line() - 2)
+            : "";
+    if (!(remedy.equals(SHARING_REMEDY) && above.matches("(?i)\\s*#\\s*shared on purpose.*"))) {
+      mistakes.add(mistake);
+    }
   }
 
   private static Finding finding(Path file, String at, String problem, String remedy) {

@@ -4,7 +4,6 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,9 +45,7 @@ public final class ExistingProject {
       require(
           googleProject == null,
           "Both deployments share one Google project. Leave out --google-project.");
-      require(
-          Files.exists(shared.dir().resolve("deploy/terraform/cloud-run")),
-          shared.dir().normalize() + " is from an earlier version. Run twinbox update first.");
+
       first.addPlatform(cloudRun);
     } else {
       require(

@@ -2,7 +2,6 @@ package io.twinbox.dev.deploy;
 
 import static java.util.Map.entry;
 
-import io.twinbox.config.Edition;
 import io.twinbox.config.SettingNames;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
@@ -103,20 +102,11 @@ public record Templates(
     writeQueryTest();
   }
 
-  /**
-   * Adds the query's start time to topic.properties, for the user to fill in. Also sets
-   * twinbox.edition, which makes the start time mandatory, so that the query does not read all rows
-   * since 1970.
-   */
+  /** Adds the query's start time to topic.properties, for the user to fill in. */
   private void askForStart() throws IOException {
     Path file = topicDir().resolve("topic.properties");
     String settings = TopicFile.read(file).stripTrailing() + "\n";
-    // If the folder already has a handler, set twinbox.edition to 0.7. The rules of later editions
-    // would change how that handler behaves.
-    String version = Folders.hasHandler(topicDir()) ? Edition.V0_7 : Edition.V0_10;
-    String edition =
-        settings.contains(Edition.SETTING) ? "" : Edition.SETTING + "=" + version + "\n";
-    Files.writeString(file, settings + edition + read("query.properties"));
+    Files.writeString(file, settings + read("query.properties"));
     changed(file);
   }
 

@@ -122,9 +122,10 @@ final class Rights {
     if (outcome.isEmpty()) {
       search.report(outcome, "the test at " + place);
     } else {
-      warnings.accept(
-          "%s: this test fails with production's permissions, and no GRANT helps. Check the row security policies.%n%s"
-              .formatted(place, outcome));
+      mistakes =
+          List.of(
+              "%s: this test fails with production's permissions, and no GRANT helps. Check the row security policies.%n%s"
+                  .formatted(place, outcome));
     }
     session.execute(after);
     return mistakes;

@@ -1,6 +1,5 @@
 package io.twinbox.command.check;
 
-import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,7 +18,7 @@ public final class ConnectionsCheck {
 
   private ConnectionsCheck() {}
 
-  public static List<Finding> check(Path project) {
+  public static List<Finding> check(Path project, Consumer<Finding> notes) {
     List<Path> services =
         Folders.list(project, "deploy*").stream()
             .map(dir -> dir.resolve("cloud-run.tf"))
@@ -28,14 +28,15 @@ public final class ConnectionsCheck {
       return services.stream().flatMap(file -> onCloudRun(project, file).stream()).toList();
     }
     int needed = Connections.needed(project, List.of());
-    return needed <= Connections.DEFAULT
-        ? List.of()
-        : List.of(
-            new Finding(
-                    problem(needed, Connections.DEFAULT),
-                    "If you use serve, pass --connections=%d or more (docs/capacity.md#one-service)."
-                        .formatted(needed))
-                .asNoteInEveryEdition());
+    if (needed > Connections.DEFAULT) {
+      // The project does not say whether it runs under serve, or with which options.
+      notes.accept(
+          new Finding(
+              problem(needed, Connections.DEFAULT),
+              "If you use serve, pass --connections=%d or more (docs/capacity.md#one-service)."
+                  .formatted(needed)));
+    }
+    return List.of();
   }
 
   private static Optional<Finding> onCloudRun(Path project, Path file) {
@@ -57,15 +58,14 @@ public final class ConnectionsCheck {
               find("\"([^\"]*)\"", without).flatMap(part -> Stream.of(part.split(","))).toList());
       return Optional.of(
               new Finding(
-                      file.toString(),
-                      1,
-                      problem(needed, Integer.parseInt(limit)),
-                      "Set `connections = %d` or more. During a rollout, the database needs twice as many (docs/capacity.md#one-service)."
-                          .formatted(needed))
-                  .asNoteBefore(Edition.V0_10))
+                  file.toString(),
+                  1,
+                  problem(needed, Integer.parseInt(limit)),
+                  "Set `connections = %d` or more. During a rollout, the database needs twice as many (docs/capacity.md#one-service)."
+                      .formatted(needed)))
           .filter(finding -> needed > Integer.parseInt(limit));
     } catch (StartupException e) {
-      return Optional.of(e.findings().get(0).asNoteInEveryEdition());
+      return Optional.of(e.findings().get(0));
     }
   }
 

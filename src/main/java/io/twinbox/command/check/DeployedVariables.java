@@ -1,6 +1,7 @@
 package io.twinbox.command.check;
 
 import com.google.common.collect.Lists;
+import io.twinbox.config.OwnVariables;
 import io.twinbox.config.QueryText;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
@@ -9,15 +10,14 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import io.twinbox.serve.CommandSettings;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.springframework.core.env.Environment;
@@ -59,20 +59,22 @@ public final class DeployedVariables {
     return variables;
   }
 
-  /**
-   * Deployed variables that are unset here. Only those of settings.properties are errors, because
-   * released versions ran without the others.
-   */
-  public record Missing(List<Finding> errors, List<Finding> warnings) {
-
-    public List<Finding> all() {
-      return Stream.concat(errors.stream(), warnings.stream()).toList();
-    }
-
-    public void report(PrintWriter err) {
-      warnings.forEach(warning -> err.println("warning: " + warning));
-      StartupException.throwIfAny(errors);
-    }
+  /** Returns whether the project takes a folder's setting from a variable. */
+  static boolean supply(Environment settings, String setting) {
+    Path dir = TopicSettings.folder(settings);
+    String own = OwnVariables.name(settings, setting);
+    // A process refuses the shared variable for this setting.
+    String shared = setting.equals(OwnVariables.PROVIDER) ? own : SettingNames.variable(setting);
+    Pattern use = Pattern.compile("(?m)^[^#\\n]*\\b(\\Q%s\\E|\\Q%s\\E)\\b".formatted(own, shared));
+    Stream<Path> deployment =
+        Folders.project(dir).stream()
+            .flatMap(project -> Folders.list(project, "deploy*").stream())
+            .flatMap(
+                environment -> Folders.list(environment, "*.{properties,tf,yaml,yml}").stream());
+    return TopicSettings.inFile(settings, setting).orElse("").contains("${")
+        || settings.containsProperty(own)
+        || Stream.concat(Folders.list(dir, Kustomization.FILE).stream(), deployment)
+            .anyMatch(file -> use.matcher(TopicFile.beginning(file)).find());
   }
 
   /**
@@ -80,8 +82,8 @@ public final class DeployedVariables {
    * SQL files (a glob) or the settings {@code alsoRead}. Without them, a command would use another
    * query or other settings than the deployment does.
    */
-  public static Missing missing(Environment settings, String files, String... alsoRead) {
-    Missing missing = new Missing(new ArrayList<>(), new ArrayList<>());
+  public static List<Finding> missing(Environment settings, String files, String... alsoRead) {
+    List<Finding> missing = new ArrayList<>();
     Path dir = TopicSettings.folder(settings);
     Path project = Folders.project(dir).orElse(null);
     List<Path> queries = Folders.list(dir, files);
@@ -95,10 +97,6 @@ public final class DeployedVariables {
             .filter(other -> google.equals(withUnlistedFiles(other).get(PROJECT)))
             .findFirst()
             .orElse(project.resolve("deploy"));
-    boolean refuses =
-        environment.endsWith("deploy")
-            || google.equals(read(environment, ENVIRONMENT).get(PROJECT));
-    Set<String> required = refuses ? read(environment, SETTINGS).keySet() : Set.of();
 
     List<String> names = Lists.newArrayList(Lists.asList("topic.name", "twinbox.source", alsoRead));
     queries.forEach(query -> names.addAll(QueryText.settingsIn(query)));
@@ -107,13 +105,8 @@ public final class DeployedVariables {
       String name = variable.getKey();
       // A tool such as envsubst replaces a variable's reference to itself with a value.
       String value = variable.getValue().replace("${" + name, "{" + name);
-      if (here.equals(CommandSettings.values(names, settings, Map.of(name, value)))) {
-        continue;
-      }
-      if (required.contains(name)) {
-        missing.errors.add(unset(name, environment.resolve(SETTINGS)));
-      } else {
-        missing.warnings.add(unset(name, environment));
+      if (!here.equals(CommandSettings.values(names, settings, Map.of(name, value)))) {
+        missing.add(unset(name, environment));
       }
     }
     return missing;

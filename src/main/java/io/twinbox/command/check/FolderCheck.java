@@ -1,113 +1,140 @@
 package io.twinbox.command.check;
 
-import io.twinbox.config.Edition;
-import io.twinbox.config.SettingsCheck;
+import io.twinbox.config.QueryText;
+import io.twinbox.config.RequiredSettings;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
 import io.twinbox.handler.CamelErrors;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.Statement;
 import io.twinbox.handler.TopicCheck;
-import io.twinbox.handler.camel.Steps;
-import io.twinbox.produce.TopicQuery;
-import java.nio.file.Files;
+import io.twinbox.handler.UnsetSettings;
+import io.twinbox.serve.Folder;
+import io.twinbox.serve.RouteSets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.apache.camel.CamelContext;
-import org.apache.camel.model.RouteDefinition;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 
 /** Checks one folder's settings, routes, SQL, query and list of deployed files. */
-public final class FolderCheck {
+public final class FolderCheck implements TopicCheck.Listener {
 
-  private FolderCheck() {}
+  private final Path dir;
+  private final Environment settings;
+  private final Consumer<Finding> warnings;
+  private final List<Finding> mistakes = new ArrayList<>();
+  private final List<Path> used = new ArrayList<>();
+  private final List<Statement> statements = new ArrayList<>();
+
+  /** The settings that have no value here, each with a comment for its line. */
+  private final Map<String, String> unset = new LinkedHashMap<>();
+
+  private boolean hasUnknownSql;
+
+  public FolderCheck(Path dir, Consumer<Finding> warnings) {
+    this.dir = dir;
+    this.warnings = warnings;
+    settings = TopicSettings.read(dir, Map.of());
+  }
 
   /**
    * Returns the mistakes in a topic's or consumer's folder.
    *
    * @param database the database that parses the SQL statements, or null if none is available
-   * @param warnings receives the findings that are probably, but not certainly, mistakes
    */
-  public static List<Finding> check(Path topicDir, DataSource database, Consumer<Finding> warnings)
-      throws SQLException {
-    return check(topicDir, database, warnings, statement -> {});
-  }
-
-  /** Checks a topic or consumer folder. {@code statements} receives the SQL of valid routes. */
-  public static List<Finding> check(
-      Path topicDir,
-      DataSource database,
-      Consumer<Finding> warnings,
-      Consumer<Statement> statements)
-      throws SQLException {
-    ConfigurableEnvironment settings = TopicSettings.read(topicDir, Map.of());
-    List<Finding> findings = new ArrayList<>(SettingsCheck.check(settings));
-    findings.addAll(BindingCheck.check(settings));
-    Edition.missingStart(settings).ifPresent(warnings);
-    Edition.missingRepeatCall(settings).ifPresent(warnings);
-    Edition.changes(settings).forEach(warnings);
-    List<Path> used = new ArrayList<>();
-    Consumer<ConsumerFolder> guarded =
-        folder -> {
-          warningsOfCall(folder).forEach(warnings);
-          folder.sharedProvider(settings).ifPresent(warnings);
-          folder.statements().forEach(statements);
-          folder.statements().forEach(statement -> statement.eventsWithoutKey().forEach(warnings));
-        };
-    findings.addAll(TopicCheck.check(topicDir, database, warnings, used::addAll, guarded));
-    findings.addAll(checkQuery(topicDir.resolve("query.sql"), settings, warnings));
+  public List<Finding> mistakes(DataSource database) throws SQLException {
+    Folder folder = Folder.readNames(dir);
+    List<String> routeSets = RouteSets.of(folder, List.of(folder));
+    unset.putAll(RequiredSettings.unset(settings, routeSets));
+    Map<String, Object> datasets = new HashMap<>();
+    for (Path query : Folders.list(dir, "{query.sql,[!.]*.totals.bigquery.sql}")) {
+      for (String name : unsetIn(query)) {
+        unset.putIfAbsent(name, usedIn(query));
+        datasets.put(name, "unset");
+      }
+    }
+    mistakes.addAll(StartCheck.ofFolder(TopicSettings.read(dir, datasets), routeSets));
+    mistakes.addAll(TopicCheck.check(dir, database, this));
+    unset.keySet().removeIf(name -> DeployedVariables.supply(settings, name));
+    RequiredSettings.report(settings, unset).ifPresent(mistakes::add);
+    if (mistakes.isEmpty() && Folders.hasQuery(dir)) {
+      UndocumentedFunctions.in(dir.resolve("query.sql")).forEach(warnings);
+    }
     try {
-      findings.addAll(DeployedFiles.check(topicDir, used));
+      mistakes.addAll(DeployedFiles.check(dir, used));
     } catch (StartupException | YamlEngineException e) {
       // If an earlier check has reported the same error, distinct() removes the duplicate.
-      findings.addAll(CamelErrors.findings("kustomization.yaml", e));
+      mistakes.addAll(CamelErrors.findings("kustomization.yaml", e));
     }
-    return findings.stream().distinct().toList();
+    return mistakes.stream().distinct().toList();
   }
 
-  /** Returns warnings about call.camel.yaml. {@code folder.guard} must have been called first. */
-  public static List<Finding> warningsOfCall(ConsumerFolder folder) {
-    CamelContext camel = folder.camel();
-    List<RouteDefinition> routes = folder.callDefinitions();
-    if (routes.isEmpty()) {
+  private List<String> unsetIn(Path query) {
+    try {
+      return QueryText.unsetIn(query);
+    } catch (StartupException unreadable) {
+      mistakes.addAll(unreadable.findings());
       return List.of();
     }
-    List<Finding> warnings = new ArrayList<>(SharedKeys.find(camel, routes));
-    warnings.addAll(new CarriedOver(camel).find(Steps.of(routes)));
-    warnings.addAll(new TemplateCheck(camel, Steps.of(routes)).find());
-    warnings.addAll(new CredentialReads(camel, Steps.of(routes)).find());
-    UnconditionalCall.find(folder.handlerDefinition(), routes).ifPresent(warnings::add);
-    return warnings;
   }
 
-  private static List<Finding> checkQuery(
-      Path query, ConfigurableEnvironment settings, Consumer<Finding> warnings) {
-    if (!Files.exists(query)) {
-      return List.of();
-    }
-    List<Finding> mistakes = TopicQuery.check(query, settings);
-    if (mistakes.isEmpty()) {
-      QueryWarnings.in(query, settings).forEach(warnings);
-      UndocumentedFunctions.in(query).forEach(warnings);
-    }
-    return mistakes;
+  /** Returns the statements of the routes that {@link #mistakes} has found to be valid. */
+  public List<Statement> statements() {
+    return hasUnknownSql ? List.of() : statements;
+  }
+
+  /**
+   * Returns whether the routes use a setting that could change their SQL, and has no value here.
+   */
+  public boolean hasUnknownSql() {
+    return hasUnknownSql;
+  }
+
+  @Override
+  public void warn(Finding warning) {
+    warnings.accept(warning);
+  }
+
+  @Override
+  public void uses(List<Path> files) {
+    used.addAll(files);
+  }
+
+  @Override
+  public void lacks(UnsetSettings ofRoutes) {
+    hasUnknownSql = !ofRoutes.others().isEmpty();
+    Stream.concat(ofRoutes.addresses().stream(), ofRoutes.others().stream())
+        .forEach(use -> unset.putIfAbsent(use.name(), usedIn(use.file())));
+  }
+
+  private static String usedIn(Path file) {
+    return "# %s uses this setting.\n".formatted(Folders.name(file));
+  }
+
+  @Override
+  public void accepts(ConsumerFolder routes) {
+    routes.sharedProvider(settings).ifPresent(mistakes::add);
+    statements.addAll(routes.statements());
   }
 
   /** Brings the list of files in the folder's kustomization.yaml up to date. */
   public static void fix(Path topicDir, Consumer<String> changes) throws SQLException {
-    List<Path> used = new ArrayList<>();
-    TopicCheck.check(topicDir, null, warning -> {}, used::addAll, folder -> {});
+    FolderCheck check = new FolderCheck(topicDir, warning -> {});
+    TopicCheck.check(topicDir, null, check);
     try {
-      DeployedFiles.fix(topicDir, used, changes);
+      DeployedFiles.fix(topicDir, check.used, changes);
     } catch (YamlEngineException e) {
-      // Leave invalid YAML unfixed. The method check() reports the syntax error.
+      // Leave invalid YAML unfixed. The method mistakes() reports the syntax error.
     }
   }
 }

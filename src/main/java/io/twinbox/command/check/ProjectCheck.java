@@ -1,19 +1,19 @@
 package io.twinbox.command.check;
 
-import io.twinbox.config.Edition;
 import io.twinbox.config.PropertiesFileCheck;
 import io.twinbox.config.Schedule;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
+import io.twinbox.handler.check.SharedKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,7 +26,7 @@ public final class ProjectCheck {
   private static final Pattern SUFFIX =
       Pattern.compile("(?i)headers?\\.Idempotency-Key}([\\w/:.-]+\\$?|\\$)");
   private static final Pattern SERVICE =
-      Pattern.compile("\\b(?:to|uri): *['\"]?(https?://[\\w.:-]+)");
+      Pattern.compile("\\b(?:to|uri): *['\"]?(https?://[\\w.:-]+)[^\\s'\"]*");
 
   private ProjectCheck() {}
 
@@ -41,6 +41,7 @@ public final class ProjectCheck {
     RouteCopyCheck copies = new RouteCopyCheck();
     for (Path dir : folders) {
       findings.addAll(copies.check(dir, served));
+      sharedKeys(dir, folders).forEach(findings::add);
       String topic = setting(dir, "topic.name");
       String outer = setting(Folders.above(dir), "topic.name");
       if (!topic.isEmpty() && !outer.isEmpty() && !topic.equals(outer)) {
@@ -71,13 +72,25 @@ public final class ProjectCheck {
     return findings;
   }
 
-  /** Finds consumers that share a name, which works only if they use separate databases. */
-  public static List<Finding> sharedNames(List<Path> folders) {
+  /**
+   * Finds consumers that share a name, which works only if they use separate databases.
+   *
+   * @param inOneDatabase whether that is certain, or depends on the folders' own settings
+   */
+  public static List<Finding> sharedNames(List<Path> folders, boolean inOneDatabase) {
     List<Finding> findings = new ArrayList<>();
-    Map<String, Path> consumers = new HashMap<>();
+    Map<List<String>, Path> consumers = new HashMap<>();
     for (Path dir : folders) {
       String name = Folders.hasHandler(dir) ? setting(dir, "twinbox.consumer") : "";
-      Path first = name.isEmpty() ? null : consumers.putIfAbsent(name, dir);
+      if (name.isEmpty()) {
+        continue;
+      }
+      String database =
+          inOneDatabase
+              ? ""
+              : TopicSettings.inFile(TopicSettings.read(dir, Map.of()), "spring.datasource.url")
+                  .orElse("");
+      Path first = consumers.putIfAbsent(List.of(database, name), dir);
       if (first != null) {
         findings.add(
             finding(
@@ -85,67 +98,40 @@ public final class ProjectCheck {
                 "twinbox.consumer",
                 "%s is the consumer %s, too. In one database, only one of them would apply events"
                     .formatted(first, name),
-                "Give each new consumer its own twinbox.consumer."));
+                "Give each new consumer its own twinbox.consumer."
+                    + (inOneDatabase
+                        ? ""
+                        : " If they use separate databases, set spring.datasource.url in each topic.properties.")));
       }
     }
     return findings;
   }
 
-  /** Finds a schedule with which rows can stay unbilled, or amounts unproven, for a long time. */
-  public static List<Finding> schedules(Path dir, List<Path> folders) {
-    if (!Folders.hasQuery(dir)) {
-      return List.of();
-    }
+  /** Finds a rare query whose topic has totals, which may also include another query's rows. */
+  public static Optional<Finding> rareQuery(Path dir, List<Path> folders) {
     String text = setting(dir, Schedule.SETTING);
     Schedule schedule = new Schedule(text);
-    List<Finding> findings = new ArrayList<>();
-    if (schedule.isMonthlyWithin(Duration.ofHours(4))) {
-      findings.add(
-          finding(
-              dir,
-              Schedule.SETTING,
-              "This query runs in the first hours of a month. Rows that are not ready by then wait for the next run, possibly without an alarm",
-              "Run it on the second day, or every day (docs/query-recipes.md#closed-periods)."));
-    }
     String topic = setting(dir, "topic.name");
     List<Path> ofTopic =
-        schedule.isRare()
+        Folders.hasQuery(dir) && schedule.isRare()
             ? folders.stream().filter(it -> setting(it, "topic.name").equals(topic)).toList()
             : List.of();
-    if (ofTopic.stream().anyMatch(it -> !Folders.totals(it).isEmpty())
-        && ofTopic.stream()
+    if (ofTopic.stream().allMatch(it -> Folders.totals(it).isEmpty())
+        || ofTopic.stream()
             .filter(it -> !it.equals(dir) && Folders.hasQuery(it))
-            .anyMatch(it -> schedule.isOnDemand() || !setting(it, Schedule.SETTING).equals(text))) {
-      findings.add(
-          finding(
-              dir,
-              Schedule.SETTING,
-              "This query does not run every day, and its topic has another query. Totals that include the rows of both cannot balance between its runs, which raises an alarm",
-              "Run it every day, or give it a topic of its own. If it has run already, that is a rename (docs/reconcile.md#a-frequent-and-a-rare-query)."));
+            .noneMatch(
+                it -> schedule.isOnDemand() || !setting(it, Schedule.SETTING).equals(text))) {
+      return Optional.empty();
     }
-    findings.replaceAll(Finding::asNoteInEveryEdition);
-    if (schedule.hasOverlongStep()) {
-      findings.add(
-          finding(
-                  dir,
-                  Schedule.SETTING,
-                  "A step is longer than its field, so the query runs more often than it seems. For example, */90 minutes means every hour",
-                  "Use a step of a larger field, as in `0 */2 * * *`.")
-              .asNoteBefore(Edition.V0_10));
-    }
-    if (schedule.skipsShortMonths()) {
-      findings.add(
-          finding(
-                  dir,
-                  Schedule.SETTING,
-                  "Some months do not have this day, so the query does not run in them",
-                  "Choose a day up to 28. To bill a whole month, run it early in the next one.")
-              .asNoteBefore(Edition.V0_10));
-    }
-    return findings;
+    return Optional.of(
+        finding(
+            dir,
+            Schedule.SETTING,
+            "It is not checked whether the topic's totals include the rows of both this rare query and another one. If so, they cannot balance between its runs, which raises an alarm",
+            "Then run it every day, or give it a topic of its own. If it has run already, that is a rename (docs/reconcile.md#a-frequent-and-a-rare-query)."));
   }
 
-  public static Stream<Finding> sharedKeys(Path dir, List<Path> folders) {
+  private static Stream<Finding> sharedKeys(Path dir, List<Path> folders) {
     List<String> own = keys(dir).toList();
     String problem = " sends the same idempotency key, so the service may skip one of the requests";
     String remedy =
@@ -153,8 +139,7 @@ public final class ProjectCheck {
     return folders.stream()
         .filter(
             other -> !own.isEmpty() && !other.equals(dir) && keys(other).anyMatch(own::contains))
-        .map(other -> new Finding(dir + "/call.camel.yaml", 1, other + problem, remedy))
-        .map(finding -> finding.asNoteBefore(Edition.V0_9));
+        .map(other -> new Finding(dir + "/call.camel.yaml", 1, other + problem, remedy));
   }
 
   /**
@@ -163,7 +148,7 @@ public final class ProjectCheck {
    */
   private static Stream<String> keys(Path dir) {
     String topic = Folders.hasCall(dir) ? setting(dir, "topic.name") : "";
-    if (topic.isEmpty() || setting(dir, "twinbox.consume.repeat-call").matches("0\\D*")) {
+    if (topic.isEmpty() || SharedKeys.ignoresKeys(setting(dir, "twinbox.consume.repeat-call"))) {
       return Stream.empty();
     }
     String text = TopicFile.beginning(dir.resolve("call.camel.yaml")).replaceAll("\\s#.*", "");
@@ -174,7 +159,13 @@ public final class ProjectCheck {
     List<String> suffixes = SUFFIX.matcher(call).results().map(key -> key.group(1)).toList();
     return (suffixes.isEmpty() ? Stream.of("") : suffixes.stream())
         .filter(suffix -> !suffix.endsWith("$"))
-        .flatMap(suffix -> SERVICE.matcher(call).results().map(to -> topic + to.group(1) + suffix));
+        .flatMap(
+            suffix ->
+                SERVICE
+                    .matcher(call)
+                    .results()
+                    .filter(to -> SharedKeys.needsKey(to.group()))
+                    .map(to -> topic + to.group(1) + suffix));
   }
 
   /** Returns a folder's setting, or an empty string if it depends on an unset variable. */
@@ -191,7 +182,6 @@ public final class ProjectCheck {
   }
 
   private static Finding finding(Path dir, String setting, String problem, String remedy) {
-    Path file = dir.resolve(PropertiesFileCheck.FILE);
-    return new Finding(file.toString(), PropertiesFileCheck.line(file, setting), problem, remedy);
+    return PropertiesFileCheck.finding(dir, setting, problem, remedy);
   }
 }

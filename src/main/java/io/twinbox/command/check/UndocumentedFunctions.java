@@ -33,12 +33,11 @@ public final class UndocumentedFunctions {
         .map(
             call ->
                 new Finding(
-                        query.toString(),
-                        sql.line(call.start()),
-                        "%s is not among BigQuery's documented functions, so the query may run only on this machine"
-                            .formatted(call.group(1)),
-                        "Write it with functions that BigQuery lists.")
-                    .asNote())
+                    query.toString(),
+                    sql.line(call.start()),
+                    "%s is not among BigQuery's documented functions, so the query may run only on this machine"
+                        .formatted(call.group(1)),
+                    "Write it with functions that BigQuery lists."))
         .distinct()
         .toList();
   }

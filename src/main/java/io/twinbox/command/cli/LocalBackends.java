@@ -44,8 +44,10 @@ public interface LocalBackends {
   List<Finding> checkDeployment(Path folder, Consumer<Finding> warnings);
 
   /** Reports resources that are shared between environments, such as staging and production. */
-  default void checkEnvironments(
-      List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {}
+  default List<Finding> checkEnvironments(
+      List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {
+    return List.of();
+  }
 
   List<Object> commands(Environment settings);
 

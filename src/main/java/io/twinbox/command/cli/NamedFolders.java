@@ -76,7 +76,7 @@ public final class NamedFolders {
   void requireValid(String folderName) {
     folders.stream()
         .filter(it -> (it.topic + it.consumer).isEmpty() && Folders.name(it.dir).equals(folderName))
-        .forEach(it -> SettingsCheck.requireValidFile(TopicSettings.read(it.dir, Map.of())));
+        .forEach(it -> SettingsCheck.requireValidNames(TopicSettings.read(it.dir, Map.of())));
   }
 
   /** Returns the folders that match the selection. A configured name wins over a folder's name. */

@@ -1,11 +1,5 @@
 package io.twinbox.command.cli;
 
-import io.twinbox.config.Edition;
-import io.twinbox.config.TopicSettings;
-import io.twinbox.errors.Finding;
-import java.nio.file.Path;
-import java.util.Map;
-import org.springframework.core.env.Environment;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -20,12 +14,6 @@ public final class Remarks {
   private boolean strict;
 
   private int warnings;
-  private Environment settings;
-
-  /** Loads a folder's settings, because its twinbox.edition sets the severity of findings. */
-  public void about(Path folder) {
-    settings = TopicSettings.read(folder, Map.of());
-  }
 
   public int warningCount() {
     return warnings;
@@ -37,25 +25,13 @@ public final class Remarks {
     return count == 0 ? "no mistakes found" : count + (count == 1 ? " warning" : " warnings");
   }
 
-  public void aboutProject() {
-    settings = null;
-  }
-
-  /** Prints a warning. A rule newer than the folder's {@code twinbox.edition} gets only a note. */
+  /** Prints a warning, which is about something that costs neither money nor data. */
   public void warn(Object warning) {
-    if (warning instanceof Finding finding
-        && finding.isNote()
-        && (settings == null
-            || finding.staysNote()
-            || !Edition.includes(settings, finding.warningSince()))) {
-      note(finding);
-      return;
-    }
     warnings++;
     spec.commandLine().getOut().println("warning: " + warning);
   }
 
-  /** Prints a note, for example about a skipped check. Notes never affect the exit code. */
+  /** Prints what could not be checked. Notes never affect the exit code. */
   public void note(Object note) {
     spec.commandLine().getOut().println("note: " + note);
   }

@@ -2,10 +2,12 @@ package io.twinbox.command.reconcile;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
+import io.twinbox.files.MisnamedFiles;
 import io.twinbox.files.Snapshot;
 import io.twinbox.files.TopicFile;
 import io.twinbox.produce.query.SingleSelectCheck;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,6 +30,13 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
 
   Path postgres() {
     return folder.resolve(name + ".totals.postgres.sql");
+  }
+
+  /** Finds the totals of a folder that reconcile would skip, or could not compare. */
+  public static List<Finding> mistakesIn(Path dir) {
+    List<Finding> mistakes = new ArrayList<>(MisnamedFiles.totalsIn(dir));
+    in(dir).forEach(pair -> mistakes.addAll(pair.check()));
+    return mistakes;
   }
 
   public List<Finding> check() {

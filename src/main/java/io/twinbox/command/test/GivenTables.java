@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import com.google.cloud.bigquery.QueryParameterValue;
 import com.google.common.collect.Sets;
-import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.TableSchema;
@@ -39,9 +38,6 @@ final class GivenTables {
 
   /** A hidden field in each test row. It holds the time to use for timestamps the row omits. */
   private static final String ARRIVAL = "twinbox arrival";
-
-  /** Notes about nested fields that appear in the test's rows, but not in the table's schema. */
-  final List<Finding> notes = new ArrayList<>();
 
   private final Path topicDir;
   private final List<TableName> read;
@@ -93,9 +89,10 @@ final class GivenTables {
             if (fields.containsKey(String.valueOf(name))) {
               checkFields(file, fields.get(String.valueOf(name)), field);
             } else {
-              String problem =
-                  "`%s` has no field `%s`".formatted(column.path("name").asText(), name);
-              notes.add(file.note(name, problem, "Its fields are " + fields.keySet() + "."));
+              throw file.mistake(
+                  name,
+                  "`%s` has no field `%s`. Its fields are %s"
+                      .formatted(column.path("name").asText(), name, fields.keySet()));
             }
           });
     }

@@ -9,6 +9,7 @@ import io.twinbox.consume.MessageKey;
 import io.twinbox.errors.Causes;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.TopicCamel;
+import io.twinbox.handler.UnsetSettings;
 import io.twinbox.handler.call.IdempotentCaller;
 import io.twinbox.pubsub.Messages;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.builder.ExpressionBuilder;
 import org.apache.camel.support.processor.idempotent.MemoryIdempotentRepository;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.jdbc.core.ConnectionCallback;
 
 /** Runs a consumer's handler in isolation, in a transaction that is never committed. */
@@ -33,14 +34,15 @@ final class HandlerRunner implements AutoCloseable {
   private final MessageKey keys;
   private String role = "none";
 
-  HandlerRunner(Path topicDir, Environment settings, Sandbox database) {
+  HandlerRunner(Path topicDir, ConfigurableEnvironment settings, Sandbox database) {
     SettingsCheck.requireValidFile(settings);
     this.database = database;
     keys = new MessageKey(KeyProperties.of(settings));
     camel = TopicCamel.create(settings, database.connection);
     ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
+    UnsetSettings.of(folder, settings).fillForTest(settings);
     call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
-    folder.standInForSecrets();
+
     folder.guard(database.connection, null);
     bindBeansOfApply();
     folder.loadApply();

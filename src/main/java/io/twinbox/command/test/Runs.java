@@ -3,7 +3,6 @@ package io.twinbox.command.test;
 import io.twinbox.command.test.GivenRows.Reading;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
-import io.twinbox.errors.Finding;
 import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -173,10 +172,6 @@ final class Runs {
 
   Set<String> mismatches() {
     return mismatches;
-  }
-
-  List<Finding> notes() {
-    return query.tables.notes;
   }
 
   /** Returns a summary of each simulated query run, to show if the test fails. */

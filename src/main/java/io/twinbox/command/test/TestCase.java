@@ -4,10 +4,8 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import io.twinbox.command.test.GivenRows.Reading;
 import io.twinbox.command.test.TopicTests.Result;
-import io.twinbox.config.Edition;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
-import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
@@ -51,10 +49,6 @@ final class TestCase {
   private final KeyFaults faults;
 
   private final List<String> warnings = new ArrayList<>();
-  private final List<Finding> notes = new ArrayList<>();
-
-  /** Tests written for Twinbox 0.6.0 may omit key columns, so rejected rows must not fail them. */
-  private final boolean toleratesRejectedRows;
 
   private Runs runs;
 
@@ -69,7 +63,7 @@ final class TestCase {
   TestCase(TestFile file, Object part, Environment settings) {
     this.file = file;
     faults = new KeyFaults(file);
-    toleratesRejectedRows = !Edition.includes(settings, Edition.V0_7);
+
     // topic.name is optional for a consumer, so fall back to a placeholder.
     String name = settings.getRequiredProperty("topic.name");
     topic = name.isBlank() ? "unnamed" : name;
@@ -100,7 +94,6 @@ final class TestCase {
     if (test.containsKey("runs")) {
       runs = new Runs(file, test, folder, topic, settings);
       runs.mismatches().forEach(this::warn);
-      notes.addAll(runs.notes());
     }
     if (runs != null || !test.containsKey("given")) {
       return List.of();
@@ -108,7 +101,7 @@ final class TestCase {
     GivenRows query = new GivenRows(folder, settings);
     Map<String, List<?>> given = query.tables.rows(file, test.get("given"));
     query.mismatches(given).forEach(this::warn);
-    notes.addAll(query.tables.notes);
+
     Reading all = Reading.ofAll(Maps.transformValues(given, Rows::text));
     List<Map<String, Object>> events = query.events(all);
     faults.readNewestAgain(test, events, query, all);
@@ -145,18 +138,15 @@ final class TestCase {
     try {
       mistakes = new ArrayList<>(mistakes());
     } catch (LocalLimitException e) {
-      return new Result(name, List.of(), warnings, notes, e.getMessage());
+      return new Result(name, List.of(), warnings, e.getMessage());
     }
-    if (mistakes.isEmpty() && runs == null) {
-      warnings.addAll(faults.all());
-      return new Result(name, mistakes, warnings, notes, null);
-    }
+
     boolean differs = !mistakes.isEmpty();
     mistakes.addAll(faults.all());
     if (differs && runs != null) {
       mistakes.addAll(runs.log());
     }
-    return new Result(name, mistakes, warnings, notes, null);
+    return new Result(name, mistakes, warnings, null);
   }
 
   private List<String> mistakes() throws InterruptedException {
@@ -245,15 +235,10 @@ final class TestCase {
   private void produce(Map<String, Object> row) {
     current = test;
     for (String reason : database.strings(CHECK_ROW, parameters(row))) {
-      Finding rejected =
-          file.note(
-              test.get("given"),
-              "produce rejects a row that the query finds: " + reason,
-              "In production, this row would not become an event. Correct the row, or the query.");
-      if (!toleratesRejectedRows) {
-        throw new IllegalArgumentException(rejected.toString());
-      }
-      notes.add(rejected);
+      throw file.mistake(
+          test.get("given"),
+          "produce rejects a row that the query finds: %s. In production, this row would not become an event. Correct the row, or the query"
+              .formatted(reason));
     }
     put(row, test);
   }

@@ -109,10 +109,6 @@ final class TestFile extends StandardConstructor {
     return "%s:%d: %s".formatted(file, lines.getOrDefault(part, 1), message);
   }
 
-  Finding note(Object part, String problem, String remedy) {
-    return new Finding(file.toString(), lines.getOrDefault(part, 1), problem, remedy).asNote();
-  }
-
   IllegalArgumentException mistake(Object part, String message) {
     return new IllegalArgumentException(at(part, message));
   }

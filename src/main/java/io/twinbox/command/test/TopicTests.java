@@ -10,7 +10,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -23,18 +22,12 @@ public final class TopicTests {
    *
    * @param mistakes one message for each failure, or none if the test passes
    * @param warnings problems that do not fail the test
-   * @param notes problems that earlier versions of Twinbox did not report
    * @param skipped why the local BigQuery cannot run the test, or null if the test has run
    */
-  public record Result(
-      String test,
-      List<String> mistakes,
-      List<String> warnings,
-      List<Finding> notes,
-      String skipped) {
+  public record Result(String test, List<String> mistakes, List<String> warnings, String skipped) {
 
     public Result(String test, List<String> mistakes) {
-      this(test, mistakes, List.of(), List.of(), null);
+      this(test, mistakes, List.of(), null);
     }
 
     public boolean passed() {
@@ -79,20 +72,20 @@ public final class TopicTests {
   }
 
   /** Checks a folder against the tables that already exist in the database. */
-  public static List<Finding> check(Path topicDir, DataSource server, Consumer<Finding> warnings)
-      throws SQLException {
+  public static List<Finding> check(FolderCheck folder, DataSource server) throws SQLException {
     try (Sandbox database = new Sandbox(server, "0")) {
-      return FolderCheck.check(topicDir, database.connection, warnings);
+      return folder.mistakes(database.connection);
     }
   }
 
-  public static List<Finding> checkWithTables(
-      Path topicDir, TestDatabase tables, Consumer<Finding> warnings) throws SQLException {
+  public static List<Finding> checkWithTables(FolderCheck folder, TestDatabase tables)
+      throws SQLException {
     try (Sandbox database = new Sandbox(tables.dataSource(), "10s")) {
       Connection session = database.connection.getConnection();
       tables.prepare(session);
-      return FolderCheck.check(
-          topicDir, database.connection, warnings, statement -> tables.check(session, statement));
+      List<Finding> mistakes = folder.mistakes(database.connection);
+      folder.statements().forEach(statement -> tables.check(session, statement));
+      return mistakes;
     }
   }
 }

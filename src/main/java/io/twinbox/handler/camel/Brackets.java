@@ -2,7 +2,6 @@ package io.twinbox.handler.camel;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.camel.CamelContext;
 
 /** Finds typos such as <code>${body[total}</code>, which Camel accepts until a message arrives. */
 public final class Brackets {
@@ -12,12 +11,9 @@ public final class Brackets {
 
   private Brackets() {}
 
-  /**
-   * Throws if a square bracket is unmatched. Applies only in {@link StrictMode}, because a deployed
-   * handler may never reach the faulty step, and should keep running.
-   */
-  public static void requirePairs(CamelContext camel, String text) {
-    if (text == null || !StrictMode.isOn(camel)) {
+  /** Throws if a square bracket is unmatched. */
+  public static void requirePairs(String text) {
+    if (text == null) {
       return;
     }
     Matcher field = FIELD.matcher(text);
@@ -29,7 +25,7 @@ public final class Brackets {
     }
     // Expressions can be nested, so blank out the innermost ones and check the enclosing ones.
     if (field.find(0)) {
-      requirePairs(camel, field.replaceAll("..."));
+      requirePairs(field.replaceAll("..."));
     }
   }
 }

@@ -71,13 +71,10 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
     }
   }
 
-  /**
-   * Rejects functions that truncate decimals. Only the command {@code check} does so, because such
-   * a function is harmless in a deployed handler that receives only integers.
-   */
-  private void requireDecimals(String text) {
+  /** Rejects functions that truncate decimals. */
+  private static void requireDecimals(String text) {
     Matcher inexact = WHOLE_NUMBERS.matcher(text);
-    if (StrictMode.isOn(getCamelContext()) && inexact.find()) {
+    if (inexact.find()) {
       throw new IllegalArgumentException(
           "`%s` would treat 100.75 as 100. Calculate in SQL, and compare in a `choice`"
               .formatted(inexact.group(1)));
@@ -87,7 +84,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   @Override
   public Expression createExpression(String written) {
     String text = Names.confine(written);
-    Brackets.requirePairs(getCamelContext(), text);
+    Brackets.requirePairs(text);
     requireDecimals(text);
     String expression = isStaticResource(text) ? loadResource(text) : text;
     if (isDynamicResource(text)) {
@@ -107,7 +104,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   @Override
   public Predicate createPredicate(String written) {
     String text = Names.confine(written);
-    Brackets.requirePairs(getCamelContext(), text);
+    Brackets.requirePairs(text);
     requireDecimals(text);
     if (isDynamicResource(text)) {
       return super.createPredicate(text);

@@ -13,9 +13,6 @@ import org.apache.camel.NamedNode;
 import org.apache.camel.component.language.LanguageEndpoint;
 import org.apache.camel.model.CatchDefinition;
 import org.apache.camel.model.ChoiceDefinition;
-import org.apache.camel.model.ConvertBodyDefinition;
-import org.apache.camel.model.ConvertHeaderDefinition;
-import org.apache.camel.model.ConvertVariableDefinition;
 import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.ExpressionNode;
 import org.apache.camel.model.HasExpressionType;
@@ -30,11 +27,8 @@ import org.apache.camel.model.SetVariableDefinition;
 import org.apache.camel.model.SetVariablesDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.TryDefinition;
-import org.apache.camel.model.UnmarshalDefinition;
-import org.apache.camel.model.dataformat.JsonDataFormat;
 import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.SimpleExpression;
-import org.apache.camel.model.language.TypedExpressionDefinition;
 import org.apache.camel.util.StringHelper;
 
 public final class Steps {
@@ -132,30 +126,6 @@ public final class Steps {
         .map(part -> part instanceof HasExpressionType owner ? owner.getExpressionType() : null)
         .filter(Objects::nonNull)
         .toList();
-  }
-
-  /** Returns each type to which a step converts a value, with that value in Simple's notation. */
-  public static Map<String, String> conversions(ProcessorDefinition<?> step) {
-    Map<String, String> types = new LinkedHashMap<>();
-    for (ExpressionDefinition value : expressions(step)) {
-      if (value instanceof TypedExpressionDefinition typed) {
-        types.put(typed.getResultTypeName(), asSimple(value).orElse(""));
-      }
-    }
-    if (step instanceof ConvertBodyDefinition convert) {
-      types.put(convert.getType(), "${body}");
-    } else if (step instanceof ConvertHeaderDefinition convert) {
-      types.put(convert.getType(), "${header}");
-    } else if (step instanceof ConvertVariableDefinition convert) {
-      types.put(convert.getType(), "${variable}");
-    } else if (step instanceof UnmarshalDefinition parse
-        && parse.getDataFormatType() instanceof JsonDataFormat json) {
-      types.put(json.getUnmarshalTypeName(), "${body}");
-    } else if (step instanceof ToDefinition to
-        && to.getEndpoint() instanceof LanguageEndpoint script) {
-      types.put(script.getResultType(), "");
-    }
-    return types;
   }
 
   public static String text(ExpressionNode step) {

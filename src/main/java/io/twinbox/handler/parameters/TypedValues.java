@@ -44,6 +44,8 @@ record TypedValues(
 
   private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
+  private static final Pattern TIME = Pattern.compile(ISO_DATE + "[T ]\\d");
+
   /** Matches "infinity" and dates with a month name, where day and month cannot be confused. */
   private static final Pattern NAMED_MONTH =
       Pattern.compile(
@@ -62,6 +64,12 @@ record TypedValues(
     int index = 0;
     for (int i = 0; i < values.size(); i++) {
       for (Object value : statement.all().get(i).list() ? elements(i) : singleton(values.get(i))) {
+        if (value instanceof String text
+            && TIME.matcher(text).lookingAt()
+            && statement.isOrderedWithoutType(i)) {
+          throw rejected(
+              i, "is a time, but would be compared as text", "Write CAST(%s AS timestamptz)");
+        }
         Object converted =
             compared.get(i) && !(value instanceof Collection)
                 ? new Literal(Objects.toString(value, null), "numeric")

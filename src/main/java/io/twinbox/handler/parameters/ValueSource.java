@@ -1,6 +1,5 @@
 package io.twinbox.handler.parameters;
 
-import io.twinbox.config.Edition;
 import io.twinbox.handler.template.Absent;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,13 +59,12 @@ final class ValueSource {
       }
       // A `jdbc` step passes the headers in place of the body.
       if (fields.get(name) == null && body == exchange.getMessage().getHeaders()) {
-        Absent.inHeaders(exchange, name::equalsIgnoreCase)
-            .forEach(header -> require(header, exchange));
+        Absent.inHeaders(exchange, name::equalsIgnoreCase).forEach(ValueSource::require);
       }
       return fields.get(name);
     }
     if (root == null) {
-      return requiresFields(exchange) ? evaluateRequired(exchange, body) : evaluate(exchange, body);
+      return evaluateRequired(exchange, body);
     }
     // Read nested fields without Camel, which is slow, and fails if a parent field is null.
     Object value = root.evaluate(exchange, body);
@@ -82,25 +80,21 @@ final class ValueSource {
       }
     }
     if (isMissing) {
-      require(new Absent(name, Absent.Reason.MISSING), exchange);
+      require(new Absent(name, Absent.Reason.MISSING));
     }
     return value;
   }
 
-  private static void require(Absent absent, Exchange exchange) {
-    if (requiresFields(exchange) && !absent.isNullInSql()) {
+  private static void require(Absent absent) {
+    if (!absent.isNullInSql()) {
       throw absent.inStatement();
     }
-  }
-
-  private static boolean requiresFields(Exchange exchange) {
-    return Edition.includes(exchange.getContext(), Edition.V0_10);
   }
 
   private Object evaluateRequired(Exchange exchange, Object body) {
     List<Absent> found = new ArrayList<>();
     Object value = Absent.collect(found, name, () -> evaluate(exchange, body));
-    found.forEach(absent -> require(absent, exchange));
+    found.forEach(ValueSource::require);
     return value;
   }
 
@@ -131,8 +125,7 @@ final class ValueSource {
   private Object headerOrVariable(Exchange exchange, Object body) {
     // Camel removes a variable that becomes null.
     if (!SqlHelper.hasParameter(name, exchange, body)
-        && !(requiresFields(exchange)
-            && exchange.getProperty(Absent.property("variable." + name)) != null)) {
+        && exchange.getProperty(Absent.property("variable." + name)) == null) {
       throw new IllegalArgumentException(
           "Cannot find key [%s] in the message's body or headers%s"
               .formatted(
@@ -144,7 +137,7 @@ final class ValueSource {
     Object value = SqlHelper.lookupParameter(name, exchange, body);
     if (value == null) {
       String kind = exchange.getMessage().getHeaders().containsKey(name) ? "header." : "variable.";
-      require(Absent.storedIn(kind + name, "${" + kind + name + "}", exchange), exchange);
+      require(Absent.storedIn(kind + name, "${" + kind + name + "}", exchange));
     }
     for (Object earlier : earlierBodies(exchange)) {
       if (earlier instanceof Map<?, ?> fields

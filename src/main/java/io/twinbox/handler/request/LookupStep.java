@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.google.common.hash.Hashing;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.parameters.SqlParameterBinder;
-import io.twinbox.handler.template.Absent;
 import io.twinbox.handler.template.Absent.Reason;
 import java.io.IOException;
 import java.sql.Connection;
@@ -86,12 +85,7 @@ public final class LookupStep implements Processor {
 
   @Override
   public void process(Exchange exchange) throws Exception {
-    // Edition 0.9 binds any null, so keep the result from a request if the statement names one.
-    if (!Absent.inHeaders(
-            exchange, name -> sql.toLowerCase(Locale.ROOT).contains(name.toLowerCase(Locale.ROOT)))
-        .isEmpty()) {
-      RequiredValues.usedNull(exchange);
-    }
+
     if (header != null) {
       // The query for a secret header runs only when the request is sent. Copy the exchange,
       // because later steps may change the values that the query uses as parameters.

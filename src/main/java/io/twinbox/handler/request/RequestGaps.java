@@ -1,6 +1,5 @@
 package io.twinbox.handler.request;
 
-import io.twinbox.config.Edition;
 import io.twinbox.handler.template.Absent;
 import org.apache.camel.Exchange;
 import org.apache.camel.support.ExchangeHelper;
@@ -41,8 +40,6 @@ final class RequestGaps {
     if (used != null) {
       return used.inRequest();
     }
-    return lacksBody && Edition.includes(exchange.getContext(), Edition.V0_10)
-        ? new IllegalArgumentException(NO_BODY)
-        : null;
+    return lacksBody ? new IllegalArgumentException(NO_BODY) : null;
   }
 }

@@ -1,10 +1,7 @@
 package io.twinbox.handler.request;
 
-import static io.twinbox.handler.template.Absent.Reason.MISSING;
 import static io.twinbox.handler.template.Absent.Reason.OPTIONAL;
-import static io.twinbox.handler.template.Absent.Reason.UNKNOWN;
 
-import io.twinbox.config.Edition;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.template.Absent;
 import io.twinbox.handler.template.Texts;
@@ -27,8 +24,6 @@ import org.apache.camel.model.language.SingleInputTypedExpressionDefinition;
  * Keeps {@link Absent} values out of requests, statements and splits. A header, a variable, a
  * property or the body may become null, and is checked when it is used. A text or a map that is
  * built from an absent value cannot be checked later, so the next request or statement fails.
- *
- * <p>Edition 0.9 covers only missing fields in requests.
  */
 public final class RequiredValues {
 
@@ -38,10 +33,7 @@ public final class RequiredValues {
 
   private RequiredValues() {}
 
-  public static void addTo(CamelContext camel, List<ProcessorDefinition<?>> steps, boolean ofCall) {
-    if (!Edition.includes(camel, ofCall ? Edition.V0_9 : Edition.V0_10)) {
-      return;
-    }
+  public static void addTo(CamelContext camel, List<ProcessorDefinition<?>> steps) {
     for (ProcessorDefinition<?> step : steps) {
       Steps.assignments(step).forEach((name, value) -> watch(camel, value, name));
       Steps.body(step).forEach(body -> watch(camel, body, Assignments.BODY));
@@ -92,7 +84,6 @@ public final class RequiredValues {
   private static void check(
       Object value, Absent absent, String source, String target, Exchange exchange) {
     RequestSequence call = RequestSequence.of(exchange);
-    boolean coversAll = Edition.includes(exchange.getContext(), Edition.V0_10);
     if (target.equals(Assignments.BODY)) {
       exchange.removeProperty(Absent.property(target));
       if (call != null) {
@@ -100,17 +91,13 @@ public final class RequiredValues {
       }
     }
     if (target.equals(SPLIT)) {
-      if (coversAll) {
-        requireList(value, absent, source);
-      } else if (absent != null && absent.reason() != OPTIONAL) {
-        usedNull(exchange);
-      }
-    } else if (value == null && target.startsWith("header.") && (coversAll || call != null)) {
+      requireList(value, absent, source);
+    } else if (value == null && target.startsWith("header.")) {
       absent.storeIn(target, exchange);
       if (isForbidden(absent, exchange)) {
         absent.defer(exchange);
       }
-    } else if (value == null && coversAll) {
+    } else if (value == null) {
       // Many kinds of step can set the body to null, so its reason could become outdated.
       if (!target.equals(Assignments.BODY)) {
         absent.storeIn(target, exchange);
@@ -121,35 +108,21 @@ public final class RequiredValues {
   }
 
   private static boolean isForbidden(Absent absent, Exchange exchange) {
-    boolean coversAll = Edition.includes(exchange.getContext(), Edition.V0_10);
-    if (RequestSequence.of(exchange) == null) {
-      return coversAll && !absent.isNullInSql();
-    }
-    return coversAll ? absent.reason() != OPTIONAL : absent.reason() == MISSING;
+    return RequestSequence.of(exchange) == null
+        ? !absent.isNullInSql()
+        : absent.reason() != OPTIONAL;
   }
 
   /** Makes the next request or statement fail, unless the value may be absent there. */
   static void use(Absent absent, Exchange exchange) {
-    RequestSequence call = RequestSequence.of(exchange);
     if (!isForbidden(absent, exchange)) {
-      if (absent.reason() == UNKNOWN) {
-        usedNull(exchange);
-      }
-    } else if (call == null) {
+      return;
+    }
+    RequestSequence call = RequestSequence.of(exchange);
+    if (call == null) {
       absent.withholdStatements(exchange);
     } else {
       call.gaps().withhold(absent);
-    }
-  }
-
-  /**
-   * Edition 0.9 allows a null that nothing explains. But once a header holds a missing field, such
-   * a null may be that field.
-   */
-  static void usedNull(Exchange exchange) {
-    if (Absent.deferred(exchange) != null
-        && !Edition.includes(exchange.getContext(), Edition.V0_10)) {
-      use(Absent.deferred(exchange), exchange);
     }
   }
 

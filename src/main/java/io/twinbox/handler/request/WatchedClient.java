@@ -1,9 +1,9 @@
 package io.twinbox.handler.request;
 
 import com.google.common.collect.Maps;
-import io.twinbox.config.Edition;
 import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
+import io.twinbox.config.StandIn;
 import io.twinbox.errors.StartupException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -50,10 +50,8 @@ final class WatchedClient extends HttpComponent {
   private final DataSize maxResponse;
 
   WatchedClient(Environment settings) {
-    String ofRun =
-        Edition.includes(settings, Edition.V0_9) ? settings.getProperty(Edition.STAND_IN) : null;
-    standIn = settings.getProperty(Edition.STAND_IN_FOR_SERVE, ofRun);
-    allowedHosts = List.of(settings.getProperty(Edition.ALLOWED_HOSTS, "").split(","));
+    standIn = settings.getProperty(StandIn.URL_FOR_SERVE, settings.getProperty(StandIn.URL));
+    allowedHosts = List.of(settings.getProperty(StandIn.ALLOWED_HOSTS, "").split(","));
     maxResponse =
         Binder.get(settings)
             .bind("twinbox.consume.max-response-size", DataSize.class)
@@ -121,7 +119,7 @@ final class WatchedClient extends HttpComponent {
     return configurer;
   }
 
-  /** URL-encodes a secret, unless the user has already done so, as Twinbox 0.8.0 required. */
+  /** URL-encodes a secret, unless the user has already done so. */
   private static String formValue(String value) {
     return Secrets.ENCODED.matcher(value).matches()
         ? value

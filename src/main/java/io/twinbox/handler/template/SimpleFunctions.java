@@ -1,7 +1,6 @@
 package io.twinbox.handler.template;
 
 import com.google.common.collect.ForwardingMap;
-import io.twinbox.config.Edition;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -101,8 +100,7 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
       throw new IllegalArgumentException(
           "`minorUnits` needs an amount and a currency: ${minorUnits(${body[total]}, EUR)}");
     }
-    boolean isOptional =
-        arguments[0].startsWith("${optional(") && Edition.includes(camel, Edition.V0_10);
+    boolean isOptional = arguments[0].startsWith("${optional(");
     return new MinorUnits(argument(arguments[0]), argument(arguments[1]), isOptional);
   }
 
@@ -112,13 +110,12 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
       throw new IllegalArgumentException("`optional` needs a field: ${optional(${body[note]})}");
     }
     Expression value = argument(text);
-    // Older editions let Camel convert a null, which ${long:…} turns into 0.
-    boolean keepsNull = Edition.includes(camel, Edition.V0_10);
+
     return Texts.wrap(
         value,
         exchange -> {
-          Absent absent = field == null ? null : field.absence(exchange);
-          return absent != null && (absent.reason() == Absent.Reason.MISSING || keepsNull)
+          // Do not let Camel convert a null, which ${long:…} would turn into 0.
+          return field != null && field.absence(exchange) != null
               ? null
               : Absent.allowedIn(() -> value.evaluate(exchange, Object.class));
         });

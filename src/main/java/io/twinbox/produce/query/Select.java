@@ -50,7 +50,7 @@ public final class Select {
   private final Map<Integer, Select> subqueries = new HashMap<>();
 
   /** Maps the subquery of each {@code x IN (SELECT ...)} to the token x. */
-  private final Map<Select, Token> filters = new LinkedHashMap<>();
+  private final List<Select> filters = new ArrayList<>();
 
   public static Select read(SqlText sql) {
     return new Select(Token.read(sql), Map.of());
@@ -149,7 +149,7 @@ public final class Select {
       if (token.isQuery()) {
         Select query = subquery(token);
         if (token.is("IN") && i > 0) {
-          filters.put(query, tokens.get(i - 1));
+          filters.add(query);
         }
       } else if (token.inside() != null) {
         readSubqueries(token.inside());
@@ -175,10 +175,6 @@ public final class Select {
     return sources;
   }
 
-  Map<Select, Token> filters() {
-    return filters;
-  }
-
   public List<Select> branches() {
     return branches;
   }
@@ -186,7 +182,7 @@ public final class Select {
   List<Select> inputs() {
     List<Select> inputs = new ArrayList<>(branches);
     sources.values().stream().filter(source -> source != null).forEach(inputs::add);
-    inputs.addAll(filters.keySet());
+    inputs.addAll(filters);
     return inputs;
   }
 

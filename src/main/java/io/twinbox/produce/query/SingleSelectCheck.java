@@ -18,9 +18,6 @@ public final class SingleSelectCheck {
           "(?i)\\A[\\s\\p{Z}]*+(DECLARE|SET|BEGIN|CREATE|DROP|ALTER|INSERT|UPDATE|DELETE|MERGE|TRUNCATE"
               + "|CALL|EXECUTE|EXPORT|LOAD|ASSERT|IF|FOR|LOOP|WHILE)\\b|;[\\s\\p{Z};]*+(.)");
 
-  private static final Pattern TEMPORARY_FUNCTIONS =
-      Pattern.compile("(?i)\\A(\\s*CREATE\\s+(OR\\s+REPLACE\\s+)?TEMP\\w*\\s+FUNCTION\\b[^;]*+;)+");
-
   private SingleSelectCheck() {}
 
   public static Optional<Finding> in(Object file, String text) {
@@ -37,15 +34,5 @@ public final class SingleSelectCheck {
             "the query must be a single SELECT, but "
                 + (isFirst ? "begins with " + found.group(1) : "has a second statement"),
             REASON));
-  }
-
-  /**
-   * Returns whether the SQL is one SELECT preceded by temporary functions. BigQuery may classify
-   * this as a plain SELECT, in which case Twinbox can run it.
-   */
-  public static boolean onlyAddsFunctions(String text) {
-    Matcher functions =
-        TEMPORARY_FUNCTIONS.matcher(new SqlText(text, SqlText.Dialect.BIGQUERY).code());
-    return functions.find() && in("", text.substring(functions.end())).isEmpty();
   }
 }

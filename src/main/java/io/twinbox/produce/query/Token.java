@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
  */
 public record Token(String text, int position, int end, List<Token> inside) {
 
-  /** Matches the query parameter `since`, which Twinbox 0.1.0 called `watermark`. */
-  public static final String SINCE = "@SINCE|@WATERMARK";
+  /** Matches the query parameter `since`. */
+  public static final String SINCE = "@SINCE";
 
   private static final String NAME = "(?:`[^`]*+`|\\w++)";
   private static final Pattern TOKEN =

@@ -2,11 +2,14 @@ package io.twinbox.command.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,13 +57,11 @@ class ProjectCheckTest {
     "'', '', ''",
     "0 6 * * * Europe/Amsterdam, '', ''",
     "0 6 2 * * UTC, 0 6 2 * * UTC, ''",
-    "0 6 * * MON UTC, '', another query",
-    "on-demand, on-demand, another query",
-    "0 0 1 * * UTC, 0 0 1 * * UTC, first hours",
-    "0 6 1 * * Asia/Tokyo, 0 6 1 * * Asia/Tokyo, first hours"
+    "0 6 * * MON UTC, '', another one",
+    "on-demand, on-demand, another one"
   })
-  void aScheduleThatDelaysBillingOrItsProofIsNoted(
-      String schedule, String ofOtherQuery, String note) throws IOException {
+  void aRareQueryBesideAnotherOneIsNoted(String schedule, String ofOtherQuery, String note)
+      throws IOException {
     folder("ledger", "orders", "ledger");
     Files.writeString(project.resolve("ledger/sum.totals.postgres.sql"), "");
     for (String query : List.of("own", "other")) {
@@ -72,9 +73,10 @@ class ProjectCheckTest {
               + (query.equals("own") ? schedule : ofOtherQuery));
     }
 
-    assertThat(ProjectCheck.schedules(project.resolve("own"), Folders.in(List.of(project))))
+    assertThat(
+            ProjectCheck.rareQuery(project.resolve("own"), Folders.in(List.of(project))).stream())
         .hasSize(note.isEmpty() ? 0 : 1)
-        .allMatch(it -> it.staysNote() && it.problem().contains(note));
+        .allMatch(it -> it.problem().contains(note));
   }
 
   @Test
@@ -82,10 +84,17 @@ class ProjectCheckTest {
     folder("a", "orders", "orders-a");
     folder("b", "orders", "orders-b");
 
-    assertThat(ProjectCheck.sharedNames(Folders.in(List.of(project))))
+    assertThat(ProjectCheck.sharedNames(Folders.in(List.of(project)), false))
         .singleElement()
         .asString()
         .startsWith(project.resolve("b/topic.properties") + ":3: " + project.resolve("a"));
+
+    Files.writeString(
+        project.resolve("b/topic.properties"),
+        "\nspring.datasource.url=${OTHER_URL}",
+        StandardOpenOption.APPEND);
+    assertThat(ProjectCheck.sharedNames(Folders.in(List.of(project)), false)).isEmpty();
+    assertThat(ProjectCheck.sharedNames(Folders.in(List.of(project)), true)).hasSize(1);
   }
 
   @Test
@@ -118,8 +127,34 @@ class ProjectCheckTest {
     Files.writeString(
         project.resolve("topic.properties"), "twinbox.produce.schedule=" + cron + " UTC");
 
-    assertThat(ProjectCheck.schedules(project, List.of(project)))
+    assertThat(ScheduleCheck.find(TopicSettings.read(project, Map.of())))
         .hasSize(problem == null ? 0 : 1)
         .allMatch(it -> it.problem().startsWith(problem));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          true  | 0 0 1 * * UTC              | due <= TIMESTAMP_SUB(CURRENT_TIMESTAMP(), INTERVAL 1 HOUR)
+          true  | 0 0 1,15 * * UTC           | due <= CURRENT_TIMESTAMP() - INTERVAL 30 MINUTE
+          true  | 0 6 2 1,4,7,10 * UTC       | CURRENT_TIMESTAMP() > TIMESTAMP_ADD(due, INTERVAL 3 DAY)
+          true  | 0 6 1 * * Asia/Tokyo       | day < CURRENT_DATE()
+          false | 0 6 1 * * Asia/Tokyo       | day < CURRENT_DATE('Asia/Tokyo')
+          false | 0 2 1 * * UTC              | due <= TIMESTAMP_SUB(CURRENT_TIMESTAMP(), INTERVAL 1 HOUR)
+          false | 0 0 * * * UTC              | due <= TIMESTAMP_SUB(CURRENT_TIMESTAMP(), INTERVAL 1 HOUR)
+          false | 0 0 1 * * UTC              | due <= TIMESTAMP_SUB(CURRENT_TIMESTAMP(), INTERVAL 30 DAY)
+          false | 0 0 1 * * Europe/Amsterdam | day >= DATE_SUB(CURRENT_DATE(), INTERVAL 90 DAY)
+          false | 0 0 1 * * Europe/Amsterdam | amount > 0
+          """)
+  void aMonthlyRunIsRefusedOnlyIfTheQueryStillHoldsTheMonthBack(
+      boolean isRefused, String schedule, String condition) throws IOException {
+    Files.writeString(project.resolve("query.sql"), "SELECT * FROM d.t WHERE " + condition);
+    Files.writeString(project.resolve("topic.properties"), "twinbox.produce.schedule=" + schedule);
+
+    assertThat(ScheduleCheck.find(TopicSettings.read(project, Map.of())))
+        .hasSize(isRefused ? 1 : 0);
   }
 }

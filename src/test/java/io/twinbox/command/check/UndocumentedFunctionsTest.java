@@ -24,9 +24,6 @@ class UndocumentedFunctionsTest {
               'ARRAY_SUM(b)' -- IFERROR(a)
             """);
 
-    assertThat(UndocumentedFunctions.in(query))
-        .allMatch(Finding::isNote)
-        .map(Finding::line)
-        .containsExactly(1, 2);
+    assertThat(UndocumentedFunctions.in(query)).map(Finding::line).containsExactly(1, 2);
   }
 }

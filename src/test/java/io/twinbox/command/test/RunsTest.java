@@ -3,7 +3,6 @@ package io.twinbox.command.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.command.test.TopicTests.Result;
-import io.twinbox.errors.Finding;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxTest;
 import java.nio.file.Files;
@@ -258,15 +257,9 @@ class RunsTest {
 
   @ParameterizedTest
   @CsvSource({"CAST(NULL AS STRING), event_key is NULL", "id || CHR(0), a NUL character"})
-  void anInvalidEventKeyFailsAYamlTestOnlyIfTheProjectOptsInToStricterChecks(
-      String key, String reason) throws Exception {
+  void anInvalidEventKeyFailsAYamlTest(String key, String reason) throws Exception {
     String query = ROWS.formatted(key);
 
-    Result old = run(query, WITH_AND_WITHOUT_RUNS).get(1);
-    Files.writeString(consumer.resolve("topic.properties"), "twinbox.edition=0.7");
-
-    assertThat(old.notes()).singleElement().asString().contains("produce rejects", reason);
-    assertThat(old.warnings()).isEmpty();
     assertThat(run(query, WITH_AND_WITHOUT_RUNS))
         .allSatisfy(
             result ->
@@ -282,8 +275,7 @@ class RunsTest {
   }
 
   @Test
-  void aNestedFieldInTestDataThatIsNotInTheSchemaIsReportedWithoutFailingTheTest()
-      throws Exception {
+  void aNestedFieldInTestDataThatIsNotInTheSchemaFailsTheTest() throws Exception {
     Files.writeString(
         topic.resolve("billing.usage.schema.json"),
         """
@@ -293,9 +285,9 @@ class RunsTest {
     String tests = WITH_AND_WITHOUT_RUNS.replace("amount: 1}", "lines: [{sku: S}, {skuu: S}]}");
 
     assertThat(run(ROWS.formatted("id"), tests))
-        .allMatch(Result::passed)
-        .flatMap(Result::notes)
-        .map(Finding::problem)
-        .containsExactly("`lines` has no field `skuu`", "`lines` has no field `skuu`");
+        .hasSize(2)
+        .allSatisfy(
+            result ->
+                assertThat(result.mistakes()).asString().contains("`lines` has no field `skuu`"));
   }
 }

@@ -3,6 +3,8 @@ package io.twinbox.command.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.twinbox.command.check.FolderCheck;
+import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.sql.Connection;
@@ -108,7 +110,8 @@ public class SandboxTest extends TwinboxTest {
         """
             .formatted(Committer.class.getName()));
 
-    assertThat(TopicTests.check(topicDir, jdbc.getDataSource(), warning -> {}))
+    assertThat(TopicTests.check(new FolderCheck(topicDir, warning -> {}), jdbc.getDataSource()))
+        .filteredOn(mistake -> !Checks.isAboutSettings(mistake))
         .asString()
         .containsAnyOf("Twinbox never commits here", "in a read-only transaction");
     assertThat(effects()).isEmpty();

@@ -67,7 +67,7 @@ class AtMostOnceTest extends TwinboxTest {
         """);
     createTopicAndSubscription();
     for (int pod = 0; pod < 2; pod++) {
-      start("consume", "provider.url=" + service.url(), "twinbox.consume.repeat-call=0s");
+      start("consume", providerVariable() + "=" + service.url(), "twinbox.consume.repeat-call=0s");
     }
   }
 

@@ -37,7 +37,7 @@ public final class CallBenchmark extends TwinboxTest {
     provider.answerAfter(Duration.ofMillis(50));
     start(
         "consume",
-        "provider.url=" + provider.url(),
+        providerVariable() + "=" + provider.url(),
         "provider.key=secret",
         "camel.main.jmx-enabled=true");
     for (int round = 1; round <= rounds; round++) {

@@ -46,7 +46,7 @@ class CallProcessTest extends TwinboxTest {
   private TwinboxProcess pod() {
     TwinboxProcess pod =
         configure(TwinboxProcess.classes("calls-" + pods.size()), "consume")
-            .with("PROVIDER_URL", provider.url(), "PROVIDER_KEY", "secret")
+            .with(providerVariable(), provider.url(), "PROVIDER_KEY", "secret")
             .start();
     pods.add(pod);
     return pod;
@@ -70,7 +70,7 @@ class CallProcessTest extends TwinboxTest {
     provider.release();
     // Publish the invoice again, because a redelivery after the kill would take a minute.
     publish(invoice);
-    start("consume", "provider.url=" + provider.url(), "provider.key=secret");
+    start("consume", providerVariable() + "=" + provider.url(), "provider.key=secret");
 
     eventually().until(() -> count("charge") == 1);
     assertThat(provider.charges()).hasSize(1);
@@ -124,7 +124,7 @@ class CallProcessTest extends TwinboxTest {
   @Test
   void anEditedCallRouteIsReloadedWithoutLosingMessages() throws IOException {
     provider.answerAfter(Duration.ofMillis(20));
-    start("consume", "provider.url=" + provider.url(), "provider.key=old", "twinbox.reload=true");
+    start("consume", providerVariable() + "=" + provider.url(), "provider.key=old", "twinbox.reload=true");
     for (int i = 0; i < 20; i++) {
       publish(List.of(invoice("OLD-" + i, BigDecimal.TEN)));
     }

@@ -48,7 +48,7 @@ class CallTest extends TwinboxTest {
     for (int pod = 0; pod < 2; pod++) {
       start(
           "consume",
-          "provider.url=" + provider.url(),
+          providerVariable() + "=" + provider.url(),
           "provider.key=secret",
           "twinbox.consume.max-attempts=2");
     }

@@ -37,7 +37,7 @@ class ProviderThrottlingTest extends TwinboxTest {
   }
 
   private ConfigurableApplicationContext consume(String secret) {
-    return start("consume", "provider.url=" + provider.url(), "provider.key=" + secret);
+    return start("consume", providerVariable() + "=" + provider.url(), "provider.key=" + secret);
   }
 
   private void invoices(String prefix, int count, String orderingKey) {

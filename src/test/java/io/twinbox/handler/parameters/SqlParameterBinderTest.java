@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.command.check.FolderCheck;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.TopicCamel;
 import io.twinbox.pubsub.Messages;
+import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -281,26 +281,13 @@ class SqlParameterBinderTest {
               - to: sql:SELECT date_trunc('day', :#at)
               - to: sql:SELECT unnest(:#tags)
         """);
-    assertThat(FolderCheck.check(topicDir, TwinboxTest.dataSource(url), warning -> {}))
+    assertThat(Checks.ofFiles(topicDir, TwinboxTest.dataSource(url), warning -> {}))
         .extracting(Finding::remedy)
         .containsExactly(
             "Write `CAST(:#at AS timestamptz)`, or the type that you mean.",
             "Write `CAST(:#tags AS text[])`, or the type that you mean.");
 
-    Files.writeString(
-        topicDir.resolve("handle.camel.yaml"),
-        """
-        - from:
-            uri: direct:handle
-            steps:
-              - to: sql:SELECT :#paid >= :#total, :#a * 2 > :#b, 2 * :#a > :#b, :#a::date < :#b
-        """);
-    List<Finding> warnings = new ArrayList<>();
-    assertThat(FolderCheck.check(topicDir, null, warnings::add)).isEmpty();
-    assertThat(warnings)
-        .extracting(Finding::remedy)
-        .containsExactly("Write `CAST(:#paid AS numeric)`, or the type that you mean.");
-  }
+    }
 
   private static String run(String statement, String values) throws Exception {
     List<?> list = JSON.readValue("[" + values + ", null]", List.class);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.command.check.FolderCheck;
 import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.TopicCamel;
@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -37,7 +36,12 @@ abstract class CallRouteFixture {
 
   static final String CHARGE = "- to: PROVIDER/charges";
 
-  private static final String RECIPES = TopicFile.read(Path.of("docs/write-a-request.md"));
+/** Says that the next request may have the same key as an earlier one. */
+ static final String SAME_KEY = "- setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}'}\n";
+
+
+  private static final String REPEAT_CALL = "twinbox.consume.repeat-call";
+ private static final String RECIPES = TopicFile.read(Path.of("docs/write-a-request.md"));
 
   final LocalProvider provider = new LocalProvider(0);
   private final DataSource unused = new PGSimpleDataSource();
@@ -75,6 +79,7 @@ abstract class CallRouteFixture {
 
   @BeforeEach
   void reset() {
+ settings.setProperty(REPEAT_CALL, "23h");
     provider.reset();
     database = query -> rows;
     payload = "{\"total\": \"119.00\", \"name\": \"Müller 株\"}";
@@ -86,7 +91,11 @@ abstract class CallRouteFixture {
     provider.close();
   }
 
-  static String recipe(String text) {
+  void allowSharedKeys() {
+ settings.setProperty(REPEAT_CALL, "0s");
+ }
+
+ static String recipe(String text) {
     assertThat(RECIPES).contains("`" + text + "`");
     return text;
   }
@@ -97,6 +106,16 @@ abstract class CallRouteFixture {
 
   static String stepsUnder(String heading) {
     return RECIPES.split("## " + heading + "\n")[1].split("```(yaml\n)?")[1];
+  }
+
+  /** Loads a call with these steps, or returns why it is refused. */
+  List<Finding> mistakes(String steps) {
+    try {
+      load(steps);
+      return List.of();
+    } catch (StartupException e) {
+      return e.findings();
+    }
   }
 
   List<Finding> load(String steps) {
@@ -112,8 +131,7 @@ abstract class CallRouteFixture {
       throw new UncheckedIOException(e);
     }
     ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
-    List<Finding> warnings = new ArrayList<>(folder.guard(unused, null));
-    warnings.addAll(FolderCheck.warningsOfCall(folder));
+    List<Finding> warnings = folder.guard(unused, null);
     folder.start();
     return warnings;
   }

@@ -235,7 +235,7 @@ class CallRouteTest extends CallRouteFixture {
   @Test
   void aCallThatFailsAfterASuccessfulPostCountsAsPossiblyHavingHadAnEffect() {
     provider.answerWith(request -> request.path().equals("/second") ? new Answer(400, "") : null);
-    String second = "\n- to: PROVIDER/second";
+    String second = "\n- setBody: {constant: a}\n" + SAME_KEY + "- to: PROVIDER/second";
     assertThat(failure(CHARGE + "?httpMethod=GET" + second).mayHaveBeenMade()).isFalse();
     assertThat(failure(CHARGE + second).mayHaveBeenMade()).isTrue();
   }
@@ -390,12 +390,14 @@ class CallRouteTest extends CallRouteFixture {
   void anInvalidHttpOptionIsReportedWithoutRevealingItsValue() {
     assertThat(load(CHARGE + oauth2() + "&author=a&finalStatusCodes=422&sslBundle=a")).isEmpty();
 
-    List<Finding> notes = load(CHARGE + "?proxyHost=127.0.0.1&proxyPassword=RAW({{provider.key}})");
+    List<Finding> found =
+        mistakes(CHARGE + "?proxyHost=127.0.0.1&proxyPassword=RAW({{provider.key}})");
 
-    assertThat(notes).hasSize(2).allMatch(Finding::staysNote);
-    assertThat(notes.toString())
+    assertThat(found).hasSize(2);
+    assertThat(found.toString())
         .contains("`proxyPassword` is not an option", "only together")
         .doesNotContain("sk_test");
+    assertThat(mistakes(CHARGE + "?httpMethd=PUT&okStatusCodeRang=1&customer=1")).hasSize(2);
   }
 
   private static String oauth2() {

@@ -69,7 +69,7 @@ class CompanyNetworkTest extends TwinboxTest {
           configure(TwinboxProcess.classes("consume"), "consume")
               .with(secret)
               .with(
-                  "PROVIDER_URL",
+                  providerVariable(),
                   "https://127.0.0.1:" + port,
                   "PROVIDER_PASSWORD",
                   "hush)&hush=${x}{{\n",

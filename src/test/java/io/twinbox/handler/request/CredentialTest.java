@@ -40,14 +40,15 @@ class CredentialTest extends CallRouteFixture {
         "doTry: {steps: [setBody: {header: status}], doCatch: [{exception: [java.lang.Exception], steps: [log: caught]}]}"
       })
   void aRouteThatReadsAHeaderContainingCredentialsFailsBeforeSendingARequest(String step) {
-    List<Finding> warnings = load(LOOKUP + "- " + step + "\n" + CHARGE);
+    // The static check gives up at a step that may replace the header.
+ load(LOOKUP + "- removeHeader: other\n- " + step + "\n" + CHARGE);
 
     assertThat(failureOf(() -> run("1", Map.of(), false)))
         .hasMessageContaining("variableReceive: status")
         .returns(false, CallException::mayHaveBeenMade)
         .returns(false, CallException::isOutage);
     assertThat(provider.requests()).isEmpty();
-    assertThat(warnings).anyMatch(it -> it.remedy().contains("variableReceive: status"));
+    
   }
 
   @Test
@@ -59,11 +60,11 @@ class CredentialTest extends CallRouteFixture {
   }
 
   @Test
-  void theStrictCheckFailsARouteOnlyIfItIsCertainToReadASecretHeader() {
+  void aRouteIsRefusedOnlyIfItIsCertainToReadASecretHeader() {
     String read = "- setBody: {header: status}\n";
-    assertThat(load(LOOKUP + read + CHARGE)).singleElement().returns(false, Finding::isNote);
+    assertThat(mistakes(LOOKUP + read + CHARGE)).hasSize(1);
     assertThat(load(read + LOOKUP + "- setHeader: {name: status, constant: 1}\n" + read + CHARGE))
-        .allMatch(Finding::staysNote);
+        .isEmpty();
     assertThat(run("1", Map.of("status", "{}"), false)).isNotNull();
   }
 

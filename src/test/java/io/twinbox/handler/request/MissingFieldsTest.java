@@ -17,10 +17,6 @@ class MissingFieldsTest extends CallRouteFixture {
       - setVariable: {name: order, simple: "${body}"}
       """;
 
-  MissingFieldsTest() {
-    settings.setProperty("twinbox.edition", "0.9");
-  }
-
   @BeforeEach
   void acceptEverything() {
     payload = "{\"name\": \"A & B\", \"none\": null, \"lines\": [{\"sku\": 1}]}";
@@ -51,7 +47,7 @@ class MissingFieldsTest extends CallRouteFixture {
     assertThat(failure.mayHaveBeenMade() || failure.isOutage()).isFalse();
     assertThat(provider.requests()).isEmpty();
 
-    assertThat(sent(steps, optional)).isEqualTo(sent(steps, "${body[none]}"));
+    assertThat(sent(steps, optional)).isEqualTo(sent(steps, "${optional(${body[none]})}"));
     assertThat(sent(steps, "${optional(${body[lines][0][sku]})}"))
         .isEqualTo(sent(steps, "${body[lines][0][sku]}"));
   }

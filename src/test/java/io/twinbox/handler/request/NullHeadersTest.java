@@ -2,7 +2,6 @@ package io.twinbox.handler.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.config.Edition;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.TwinboxTest;
 import java.util.Map;
@@ -30,13 +29,6 @@ class NullHeadersTest extends CallRouteFixture {
     provider.answerWith(request -> new LocalProvider.Answer(200, "{}"));
   }
 
-  private void inEachEdition(Runnable test) {
-    for (String edition : new String[] {Edition.V0_9, Edition.V0_10}) {
-      camel.getGlobalOptions().put(Edition.SETTING, edition);
-      test.run();
-    }
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -48,9 +40,8 @@ class NullHeadersTest extends CallRouteFixture {
         "- to: sql:SELECT 1?outputHeader=X-Token\n- removeHeaders: {pattern: '*'}\n"
       })
   void aRequestIsSentOnceTheHeaderIsReplacedOrRemoved(String steps) {
-    inEachEdition(() -> call(PARSE + steps + CHARGE, Map.of()));
-
-    assertThat(provider.requests()).hasSize(2);
+    call(PARSE + steps + CHARGE, Map.of());
+    assertThat(provider.requests()).hasSize(1);
   }
 
   @ParameterizedTest
@@ -64,8 +55,7 @@ class NullHeadersTest extends CallRouteFixture {
         "- split: {header: coupon, steps: [log: a]}\n" + REMOVE + CHARGE,
         "- setBody: {simple: 'a=${header.coupon.trim()}'}\n" + REMOVE + CHARGE,
         "- to: sql:SELECT :#coupon?outputHeader=X-Token\n" + REMOVE + CHARGE,
-        "- doTry: {steps: [to: PROVIDER/a], doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: coupon]}]}\n"
-            + CHARGE,
+        "- doTry: {steps: [to: PROVIDER/a], doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: coupon]}]}\n" + SAME_KEY + CHARGE,
         COPY + REMOVE + "- setHeader: {name: Idempotency-Key, variable: code}\n" + CHARGE,
         COPY + REMOVE + "- setHeader: {name: CamelHttpPath, variable: code}\n" + CHARGE,
         "- setHeader: {name: CamelHttpPath, simple: '/a/${header.coupon}/b'}\n" + REMOVE + CHARGE,
@@ -78,15 +68,14 @@ class NullHeadersTest extends CallRouteFixture {
         "- to: {uri: 'sql:SELECT :#coupon', variableReceive: a}\n" + REMOVE + CHARGE
       })
   void noRequestIsSentIfTheNullIsUsed(String steps) {
-    inEachEdition(
-        () -> assertThat(failure(PARSE + steps)).hasMessageMatching(".* is (missing|null).*"));
+    assertThat(failure(PARSE + steps)).hasMessageMatching(".* is (missing|null).*");
 
     assertThat(provider.requests()).isEmpty();
   }
 
   @Test
   void aColumnsNullMayEnterAnotherLookupButNoRequestAndAComputedNullNeither() {
-    camel.getGlobalOptions().put(Edition.SETTING, Edition.V0_10);
+
     JdbcTemplate jdbc = new JdbcTemplate(TwinboxTest.dataSource(TwinboxTest.createDatabase()));
     jdbc.execute("CREATE TABLE customer AS SELECT '119.00' AS total, CAST(NULL AS int) AS vat");
     database = jdbc::execute;

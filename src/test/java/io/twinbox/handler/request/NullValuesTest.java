@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that, with edition 0.10, a null value enters a request only with {@code optional}. */
+/** Tests that a null value enters a request only with {@code optional}. */
 class NullValuesTest extends CallRouteFixture {
 
   private static final String PARSE =
@@ -19,10 +19,6 @@ class NullValuesTest extends CallRouteFixture {
       - to: {uri: "sql:SELECT 1?outputType=SelectOne", variableReceive: payment}
       - setVariable: {name: amount, simple: "${body[amount]}"}
       """;
-
-  NullValuesTest() {
-    settings.setProperty("twinbox.edition", "0.10");
-  }
 
   @BeforeEach
   void acceptEverything() {
@@ -86,7 +82,7 @@ class NullValuesTest extends CallRouteFixture {
         "- setBody: {simple: '${body[amount]} ?: ${body[to][iban]}'}\n" + CHARGE,
         "- setVariables: {variables: [{name: a, simple: '${body[amount]}'}, {name: b, simple: '${list(${body[amount]})}'}]}\n"
             + CHARGE,
-        "- split: {simple: '${body[amount]}', steps: [to: PROVIDER/charges]}"
+        "- split: {simple: '${body[amount]}', steps: [to: 'PROVIDER/charges?httpMethod=PUT']}"
       })
   void aNullValueCannotEnterARequestInAnotherWay(String steps) {
     assertThat(failure(PARSE + steps)).hasMessageMatching(".* is (missing or )?null.*");

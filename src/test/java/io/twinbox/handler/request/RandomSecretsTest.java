@@ -129,7 +129,7 @@ class RandomSecretsTest extends CallRouteFixture {
       })
   void aSecretInAUrlHeaderOrBodyArrivesUnchangedOrFailsWithoutBeingRevealed(
       String step, CapturedOutput output) throws Exception {
-    String steps = step + "\n- to: PROVIDER";
+    String steps = step + "\n" + SAME_KEY + "- to: PROVIDER?httpMethod=POST";
     assertThat(send(steps, "sk_hush-1.A==\n")).isNull();
     for (String secret : secrets(steps)) {
       Throwable error = send(steps, secret);

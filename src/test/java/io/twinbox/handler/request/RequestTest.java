@@ -109,9 +109,9 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void theMapFunctionWritesConstantsAsJsonStringsAndMissingFieldsAsNull() {
+  void theMapFunctionWritesConstantsAsJsonStringsAndOptionalFieldsAsNull() {
     String body =
-        "- setBody:\n    simple: ${map(a,1,b,'x, y',c,${body[none]},d,%s,e,%s)}\n"
+        "- setBody:\n    simple: ${map(a,1,b,'x, y',c,${optional(${body[none]})},d,%s,e,%s)}\n"
             .formatted(recipe("${long:val(3)}"), recipe("${minorUnits(${body[total]}, 2)}"));
     call(UNMARSHAL + body + CHARGE, Map.of());
     call(UNMARSHAL + body + FORM + CHARGE, Map.of());
@@ -165,6 +165,7 @@ class RequestTest extends CallRouteFixture {
 
   @Test
   void anyTextArrivesUnchangedInAPathAQueryAFormAndJson() throws IOException {
+ allowSharedKeys();
     load(
         UNMARSHAL
             + "- setVariable: {name: v, simple: '${body[email]}'}\n"
@@ -233,7 +234,7 @@ class RequestTest extends CallRouteFixture {
   void insertedValuesAreUrlEncodedButTheFixedPartsOfAUrlAreNot(
       String header, String expression, String value, String url) {
     call(
-        "- setHeader: {name: CamelHttp%s, %s}\n%s".formatted(header, expression, CHARGE),
+        "- setHeader: {name: CamelHttp%s, %s}\n%s?httpMethod=POST".formatted(header, expression, CHARGE),
         Map.of("v", value));
     assertThat(request().path()).isEqualTo("/charges" + url);
   }
@@ -291,6 +292,7 @@ class RequestTest extends CallRouteFixture {
 
   @Test
   void nothingOfARequestOrItsResponseLeaksIntoTheNext() {
+ allowSharedKeys();
     payload = "{\"total\": 1}";
     provider.answerWith(
         request ->
@@ -346,6 +348,7 @@ class RequestTest extends CallRouteFixture {
 
   @Test
   void aResponseThatTheRouteHasProcessedBecomesTheBodyOfTheNextRequest() {
+ allowSharedKeys();
     provider.answerWith(request -> new Answer(200, "{\"id\": 1}"));
     call(
         """
@@ -407,17 +410,19 @@ class RequestTest extends CallRouteFixture {
   @Test
   void aSecondRequestWithTheSameIdempotencyKeyFailsTheCallDespiteACatchBlock() {
     payload = INSTALMENTS;
-    String caught =
+ String sameKey = SAME_KEY.substring(2).strip();
+ String caught =
         """
         - doTry:
             steps:
         %s
             doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: x]}]
         """
-            .formatted(split("removeHeader: x").indent(6));
-    for (String steps : List.of(split("removeHeader: x"), caught)) {
+            .formatted(split(sameKey).indent(6));
+    assertThat(mistakes(split("removeHeader: x"))).hasSize(1);
+    for (String steps : List.of(split(sameKey), caught)) {
       provider.reset();
-      assertThat(load(steps)).hasSize(1);
+      load(steps);
       assertThat(failureOf(this::run))
           .returns(false, CallException::isOutage)
           .returns(true, CallException::mayHaveBeenMade)
@@ -439,13 +444,13 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void usingOneIdempotencyKeyForTwoUrlPathsCausesAWarning() {
-    assertThat(load("- to: PROVIDER/orders\n" + CHARGE))
+  void oneIdempotencyKeyForTwoUrlPathsIsRefusedUnlessTheRouteAsksForIt() {
+ assertThat(mistakes("- to: PROVIDER/orders\n" + CHARGE))
         .singleElement()
         .returns(5, Finding::line)
         .asString()
         .contains("same Idempotency-Key");
-    run();
+ call("- to: PROVIDER/orders\n" + SAME_KEY + CHARGE, Map.of());
     assertThat(provider.requests()).extracting(Request::key).containsExactly("INV-1", "INV-1");
 
     assertThat(
@@ -495,9 +500,9 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aRouteGetsAWarningIfARequestSeemsToRelyOnThePreviousResponseOrUrlPath() {
+  void aRouteIsRefusedIfARequestSeemsToRelyOnThePreviousResponseOrUrlPath() {
     String lookup = "- to: PROVIDER/customers?httpMethod=GET\n";
-    assertThat(load(lookup + CHARGE))
+    assertThat(mistakes(lookup + CHARGE))
         .singleElement()
         .returns(5, Finding::line)
         .returns("this request does not send the response of the one before it", Finding::problem);
@@ -507,7 +512,7 @@ class RequestTest extends CallRouteFixture {
 
     String put = "- to: PROVIDER/charges?httpMethod=PUT\n";
     String path = "- setHeader: {name: CamelHttpPath, constant: /1}\n";
-    assertThat(load(path + put + put))
+    assertThat(mistakes(path + put + put))
         .extracting(Finding::problem)
         .containsExactly("this request does not get the CamelHttpPath of the one before it");
     assertThat(load(path + put + path + put)).isEmpty();

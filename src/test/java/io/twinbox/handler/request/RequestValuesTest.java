@@ -3,7 +3,6 @@ package io.twinbox.handler.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.errors.Finding;
 import io.twinbox.files.TopicFile;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.local.provider.LocalProvider.Request;
@@ -81,9 +80,9 @@ class RequestValuesTest extends CallRouteFixture {
           split: {simple: '$V', aggregationStrategy: '#class:org.apache.camel.processor.aggregate.GroupedBodyAggregationStrategy', steps: [setBody: {simple: '{"a": "${body}"}'}]} ;; body := {"b": ${body} } | ["\\"", 2] | {"b": [{"a": "\\""}, {"a": "2"}] }
           body := {"items": $V}                                     | [{"a": "b", "c": 1.50}] | {"items": [{"a":"b","c":1.50}]}
           body := {"event": ${body} }                               | "1, 2" | {"event": {"v":"1, 2"} }
-          body := {"a": $V, "b": 1}                                 | null  | {"a": null, "b": 1}
+          body := {"a": ${optional($V)}, "b": 1}                    | null  | {"a": null, "b": 1}
           FORM ;; a := a=$V&b=1 ;; body := $A                       | "&b=2+%" | a=%26b=2%2B%25&b=1
-          FORM ;; a := $A&b=$V ;; a := $A&b=$V ;; body := a=1$A     | "&c"  | a=1&b=%26c&b=%26c
+          FORM ;; a := ${optional($A)}&b=$V ;; a := $A&b=$V ;; body := a=1$A     | "&c"  | a=1&b=%26c&b=%26c
           FORM ;; body := $V=1                                      | "a=2&b" | a%3D2%26b=1
           FORM ;; a := b=$V ;; body := a=1&$A                       | "&c"  | a=1&b=%26c
           FORM ;; body := payload={"text": "$V"}                    | "\\"&" | payload={"text": "%5C%22%26"}
@@ -111,9 +110,9 @@ class RequestValuesTest extends CallRouteFixture {
           body := {"a": $V}                                         | 0.00000025 | {"a": 2.5E-7}
           body := {"a": $V}                                         | "{\\"b\\": 1}" | {"a": {"b": 1}}
           body := {"a": [${join(',','',$V)}]}                       | [1, 2] | {"a": [1,2]}
-          body := {"a": ${variable.sign}1.$V}                       | "05"   | {"a": 1.05}
+          body := {"a": ${optional(${variable.sign})}1.$V}          | "05"   | {"a": 1.05}
           setVariable: {name: a, constant: '"a": 1,'} ;; body := {$A "b": 2} | 1 | {"a": 1, "b": 2}
-          body := {"a": [1${$V == 1 ? ', 2' : ''}]}                  | 1      | {"a": [1, 2]}
+          body := {"a": [1${$V == 'a' ? ', 2' : ''}]}                | "a"    | {"a": [1, 2]}
           a := ,{"a": "$V"},{"a": 2} ;; body := [${variable.a.substring(1)}] | "b" | [{"a": "b"},{"a": 2}]
           setBody: {simple: {expression: '{"a": "$V"}', pretty: true}} | "b" | {"a": "b"}
           a := k/$V ;; body := {"idempotency_key": "$A", "requestId": "$V"} | 0.00000000 | {"idempotency_key": "k/0E-8", "requestId": "0E-8"}
@@ -122,8 +121,7 @@ class RequestValuesTest extends CallRouteFixture {
           a := [$V] ;; body := ${map(a, $A)}                         | "b"    | {"a":"[b]"}
           FORM ;; a := a=$V ;; body := $A                            | "Mia Müller=" | a=Mia Müller=
           FORM ;; a := $V b ;; body := a=$A ;; body := ${body}&c=1   | "a"    | a=a%20b&c=1
-          Content-Type := text/xml ;; body := <m>$V</m>              | "<a>&amp;</a>" | <m><a>&amp;</a></m>
-          setHeader: {name: CamelHttpN, simple: '$V'} ;; body := ${map(a, ${header.CamelHttpN}, b, ${env.NONE})} | 1 | {"a":1,"b":null}
+          setHeader: {name: CamelHttpN, simple: '$V'} ;; body := ${map(a, ${header.CamelHttpN}, b, ${optional(${env.NONE})})} | 1 | {"a":1,"b":null}
           Content-Type := text/plain ;; body := [$V]                 | "a\\"" | [a"]
           """)
   void requestBodiesThatWereValidInOlderVersionsAreStillSentUnchanged(
@@ -221,7 +219,10 @@ class RequestValuesTest extends CallRouteFixture {
           a := {"a": "NAME"} ;; body := ${replace(NAME,$V,$A)}    | not escaped yet
           body := <mail><to>$V</to></mail>                        | XML
           Content-Type := text/csv ;; a := mia,$V ;; body := $A   | Content-Type
-          split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} | To collect items
+          split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} ;; body := $A | To collect items
+          split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} |
+          validate: {simple: "$V regex 'a*'"} ;; body := <mail><to>$V</to></mail> |
+          Content-Type := text/csv ;; X-Name := Dear $V           |
           a := a=$V ;; to: {uri: PROVIDER/send, variableSend: a}  | not escaped yet
           a := {"a": "$V"} ;; body := ${base64Encode($A)}         |
           a := {"a": "$V"} ;; Idempotency-Key := $A ;; body := ${trim($A)} | not escaped yet
@@ -229,11 +230,10 @@ class RequestValuesTest extends CallRouteFixture {
           a := Order $V ;; body := {"a": "${uppercase($A)}"}      |
           a := {"a": "$V"} ;; Idempotency-Key := ${hash($A)} ;; body := $A |
           """)
-  void checkReportsTemplatesWhoseValuesCannotBeEscaped(String steps, String note) {
-    assertThat(load(route(steps)))
-        .hasSize(note == null ? 0 : 1)
-        .allMatch(Finding::isNote)
-        .allMatch(finding -> finding.toString().contains(note));
+  void aTemplateWhoseValuesCannotBeEscapedIsRefused(String steps, String problem) {
+    assertThat(mistakes(route(steps)))
+        .hasSize(problem == null ? 0 : 1)
+        .allMatch(finding -> finding.toString().contains(problem));
   }
 
   @Test

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.command.check.FolderCheck;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.local.provider.LocalProvider.Request;
 import io.twinbox.local.provider.LocalStripe;
+import io.twinbox.testing.Checks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,9 +127,8 @@ class TemplateTest extends CallRouteFixture {
           <a href="https://x" title="VALUE">   | a/b c                 | a/b c
           <a href="https://x">VALUE</a>        | a/b c                 | a/b c
           Dear VALUE <b@example.com>           | A & <B>               | A & <B>
-          <message><body>VALUE</body></message> | <![CDATA[&]]>        | <![CDATA[&]]>
           """)
-  void valuesAreEscapedInHtmlButNotInPlainTextOrXml(String text, String value, String sent)
+  void valuesAreEscapedInHtmlButNotInPlainText(String text, String value, String sent)
       throws IOException {
     assertThat(send("{setBody: {simple: TEXT}}", text.replace("VALUE", "${body[v]}"), value).body())
         .isEqualTo(text.replace("VALUE", sent));
@@ -183,11 +182,11 @@ class TemplateTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"simple", "constant"})
-  void placeholdersThatAreNotSettingsStayUnchangedInATemplateFile(String language)
+  void escapedPlaceholdersOfAnotherLanguageStayUnchangedInATemplateFile(String language)
       throws IOException {
     String text = "{\"a\": {\"b\": \"{{#if x}}{{ name }}{{/if}} {{{raw}}}\"}}";
-    Path file = Files.writeString(topicDir.resolve("template"), text);
-    assertThat(send("{setBody: {%s: 'resource:file:%s'}}".formatted(language, file)).body())
+    Path file = Files.writeString(topicDir.resolve("template"), text.replaceAll("\\{\\{|}}", "\\\\$0"));
+ assertThat(send("{setBody: {%s: 'resource:file:%s'}}".formatted(language, file)).body())
         .isEqualTo(text);
   }
 
@@ -206,10 +205,10 @@ class TemplateTest extends CallRouteFixture {
           setBody: {simple: 'FILE'}       | <p>;${bodi[name]}</p>  | mail.html:2: Unknown function: bodi[name]
           log: 'FILE'                     | <p>;${body[name}</p>   | mail.html:1: a square bracket is missing
           setBody: {constant: 'FILE'}     | <p>;Müller</p>         | mail.html:2: the byte FC in this line is not UTF-8
-          setBody: {simple: 'FILE'}       | <p>{{missing}}</p>     | warning: mail.html:1: {{missing}} is not a setting
-          setBody: {simple: 'FILE'}       | Dear ${body[name]}     | warning: mail.html:1: the first tag is not one of HTML's
+          setBody: {simple: 'FILE'}       | <p>{{missing}}</p>     | mail.html:1: {{missing}} is not a setting
+          setBody: {simple: 'FILE'}       | Dear ${body[name]}     | mail.html:1: the first tag is not one of HTML's
           to: 'language:simple:FILE.bak'  | <p>                    | mail.html.bak does not exist
-          setBody: {simple: 'FILE${body}'} | <p>                   | warning: handle.camel.yaml:3: the message chooses this file
+          setBody: {simple: 'FILE${body}'} | <p>                   | handle.camel.yaml:3: the message chooses this file
           """)
   void checkReportsMistakesInATemplateFile(
       String step, String text, String mistake, @TempDir Path folder)
@@ -222,13 +221,13 @@ class TemplateTest extends CallRouteFixture {
             + step.replace("FILE", "resource:file:{{twinbox.topic-dir}}/" + file.getFileName()));
 
     List<String> found = new ArrayList<>();
-    FolderCheck.check(folder, null, warning -> found.add("warning: " + warning))
+    Checks.ofFiles(folder, null, warning -> found.add("warning: " + warning))
         .forEach(finding -> found.add(finding.toString()));
     assertThat(found)
         .extracting(line -> line.replace(folder + "/", ""))
         .singleElement()
         .asString()
         .contains(mistake)
-        .matches(line -> line.startsWith("warning") == mistake.startsWith("warning"));
+.doesNotStartWith("warning");
   }
 }

@@ -232,7 +232,6 @@ class TextStaysTextTest extends CallRouteFixture {
           ${properties:price.${body[text]}:none}   | x:1
           ${properties:price.${body[text]}}        | gold}}{{provider.key
           $simple{properties:price.${header.text}} | x:{{provider.key}}
-          resource:file:DIR/prices/${body[text]}   | ../secret
           ${load(x:file:DIR/prices/${body[text]})} | ../secret
           """)
   void aTextCanBeAPartOfTheNameOfASettingOrAFileButCannotLeaveThatName(

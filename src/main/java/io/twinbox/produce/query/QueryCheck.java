@@ -1,16 +1,13 @@
-package io.twinbox.command.check;
+package io.twinbox.produce.query;
 
 import static io.twinbox.produce.query.Token.SINCE;
 
-import io.twinbox.config.QueryText;
+import com.google.common.collect.Iterables;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.query.RowLimit;
-import io.twinbox.produce.query.Select;
 import io.twinbox.produce.query.Select.Use;
-import io.twinbox.produce.query.SingleSelectCheck;
-import io.twinbox.produce.query.Token;
-import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,18 +15,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.springframework.core.env.Environment;
 
 /**
- * Finds patterns in a BigQuery query's text that probably lose or repeat events. Uncertain cases
- * are not reported. The user can find those with a test that runs the query several times.
+ * Finds patterns in a BigQuery query's text that lose or repeat events. Uncertain cases are not
+ * reported. The user can find those with a test that runs the query several times.
  */
-public final class QueryWarnings {
+public final class QueryCheck {
 
-  private static final String UNTIL = "@UNTIL|@LAST";
+  private static final String UNTIL = "@UNTIL";
   private static final String CLOCK = "CURRENT_(TIMESTAMP|DATETIME|DATE|TIME)";
   private static final String UNSTABLE =
       String.join("|", "GENERATE_UUID|RAND|SESSION_USER", CLOCK, SINCE, UNTIL);
@@ -48,6 +47,14 @@ public final class QueryWarnings {
   private static final String ARRIVAL =
       ".*(CREAT|UPDAT|MODIF|LOAD|INSERT|INGEST|ARRIV|RECEIV|_PARTITION).*";
 
+  private static final Pattern INTERVAL =
+      Pattern.compile("(?i)INTERVAL\\s+(\\d{1,6})\\s+(SECOND|MINUTE|HOUR|DAY)\\b");
+  private static final Pattern SHIFTED_CLOCK =
+      Pattern.compile("(?i)" + CLOCK + "(\\([^()]*\\))?\\s*[,-]\\s*" + INTERVAL);
+
+  /** A longer interval is an age, as in a reminder after 30 days, and not a wait for late rows. */
+  private static final int MAX_DAYS_OF_DELAY = 7;
+
   /** A comparison in WHERE, ON, HAVING or QUALIFY. */
   private record Condition(Select select, List<Token> tokens, List<Use> uses) {}
 
@@ -57,9 +64,9 @@ public final class QueryWarnings {
   private final List<Use> key;
   private final List<Condition> conditions = new ArrayList<>();
   private final Map<Select, Map<String, Condition>> sinceFilters = new HashMap<>();
-  private final List<Finding> warnings = new ArrayList<>();
+  private final List<Finding> mistakes = new ArrayList<>();
 
-  private QueryWarnings(String file, SqlText sql) {
+  private QueryCheck(String file, SqlText sql) {
     this.file = file;
     this.sql = sql;
     query = Select.read(sql);
@@ -70,30 +77,67 @@ public final class QueryWarnings {
     }
   }
 
-  public static List<Finding> in(Path file, Environment settings) {
-    String text = new QueryText(file, settings).toString();
-    return SingleSelectCheck.in(file, text)
-        .map(List::of)
-        .orElseGet(() -> in(file.toString(), new SqlText(text, SqlText.Dialect.BIGQUERY)));
-  }
-
-  static List<Finding> in(String file, SqlText sql) {
-    QueryWarnings all = new QueryWarnings(file, sql);
+  public static List<Finding> in(String file, SqlText sql) {
+    QueryCheck all = new QueryCheck(file, sql);
     all.findLimits();
     all.findUnstableKey();
     all.findPartialAggregates();
     all.findUntilAsNow();
-    return all.warnings.stream().distinct().sorted(Comparator.comparing(Finding::line)).toList();
+    return all.mistakes.stream().distinct().sorted(Comparator.comparing(Finding::line)).toList();
   }
 
-  private void warn(Token at, String problem, String remedy) {
-    warnings.add(new Finding(file, sql.line(at.position()), problem, remedy));
+  /**
+   * Returns for how long after their time the query holds rows back, or empty if it does not wait
+   * for the clock at all.
+   */
+  public static Optional<Duration> delay(SqlText sql) {
+    List<String> waiting =
+        new QueryCheck("", sql)
+            .conditions.stream()
+                .filter(QueryCheck::waitsForClock)
+                .map(
+                    it ->
+                        sql.code()
+                            .substring(
+                                it.tokens.get(0).position(), Iterables.getLast(it.tokens).end()))
+                .toList();
+    // The query may also calculate its cut-off time elsewhere.
+    Stream<String> shifts = SHIFTED_CLOCK.matcher(sql.code()).results().map(MatchResult::group);
+    return waiting.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Stream.concat(waiting.stream(), shifts)
+                .flatMap(text -> INTERVAL.matcher(text).results())
+                .map(
+                    it ->
+                        Duration.of(
+                            Long.parseLong(it.group(1)),
+                            ChronoUnit.valueOf(it.group(2).toUpperCase(Locale.ROOT) + "S")))
+                .filter(interval -> interval.toDays() <= MAX_DAYS_OF_DELAY)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO));
+  }
+
+  private static boolean waitsForClock(Condition condition) {
+    List<Token> tokens = condition.tokens;
+    int at = Token.indexOf(tokens, token -> token.is("[<>]=?"));
+    return at < tokens.size()
+        && has(
+            condition.select.trace(
+                tokens.get(at).is("<=?")
+                    ? tokens.subList(at, tokens.size())
+                    : tokens.subList(0, at)),
+            CLOCK);
+  }
+
+  private void report(Token at, String problem, String remedy) {
+    mistakes.add(new Finding(file, sql.line(at.position()), problem, remedy));
   }
 
   private void findLimits() {
     String remedy = "Remove it. To read a long history in parts, use `backfill --step`.";
-    for (Select select : RowLimit.limited(query)) {
-      warn(
+    for (Select select : RowLimits.in(query)) {
+      report(
           select.clause("LIMIT").get(0),
           "rows beyond this LIMIT may never be emitted",
           remedy + " For a deliberate top N, use QUALIFY ROW_NUMBER().");
@@ -102,7 +146,7 @@ public final class QueryWarnings {
         .flatMap(select -> select.clause("FROM").stream())
         .filter(token -> token.is("TABLESAMPLE"))
         .forEach(
-            token -> warn(token, "rows outside this TABLESAMPLE may never be emitted", remedy));
+            token -> report(token, "rows outside this TABLESAMPLE may never be emitted", remedy));
   }
 
   private void findUnstableKey() {
@@ -113,11 +157,11 @@ public final class QueryWarnings {
               && window(use).stream().noneMatch(token -> token.is("ORDER"));
       boolean isColumn = use.token().inside() == null && use.token().is("RAND|SESSION_USER");
       if (isUnordered || (use.token().is(UNSTABLE) && !isColumn)) {
-        warn(
+        report(
             use.token(),
             "event_key depends on %s, so a row that is read again becomes a new event, and is applied again"
                 .formatted(written(use.token())),
-            "Build the key only from the row's own columns, such as its id and its version.");
+            "Build the key only from the row's own columns, such as its id and its version. For one event a day, use the day from UNNEST(GENERATE_DATE_ARRAY(DATE(@since), CURRENT_DATE())).");
       }
     }
   }
@@ -138,14 +182,14 @@ public final class QueryWarnings {
       return false;
     }
     boolean picksOne = call.inside().stream().anyMatch(token -> token.is("LIMIT"));
-    // Do not warn about MAX(version) in an event key. The highest version is in the newest row, so
+    // Accept MAX(version) in an event key. The highest version is in the newest row, so
     // filtering out older rows with @since does not change it.
     boolean isVersion = call.is("MAX") && key.contains(use);
     return call.is(NUMBERING) ? key.contains(use) : call.is(AGGREGATE) && !picksOne && !isVersion;
   }
 
   /**
-   * Warns if an aggregate such as SUM sees only some rows of a group, because a filter on {@code
+   * Reports an aggregate such as SUM that sees only some rows of a group, because a filter on {@code
    * @since} hides the older ones.
    *
    * @param alias the alias of the filtered table, or an empty string if it is unknown
@@ -160,7 +204,7 @@ public final class QueryWarnings {
             .filter(
                 use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
             .toList();
-    // Do not warn if @since filters a different table than the summed one. The sum is complete.
+    // Accept it if @since filters a different table than the summed one. The sum is complete.
     Set<String> summed =
         partial.stream()
             .flatMap(use -> names(use.token().inside()))
@@ -169,12 +213,12 @@ public final class QueryWarnings {
     boolean ofAnotherTable =
         !alias.isEmpty() && !summed.isEmpty() && !summed.contains(alias) && !summed.contains("");
     if (!partial.isEmpty() && !ofAnotherTable) {
-      warn(
+      report(
           partial.get(0).token(),
           "%s sees only the rows after @since (line %d), so its result depends on when produce runs"
               .formatted(
                   written(partial.get(0).token()), sql.line(filter.tokens.get(0).position())),
-          "Compute it from all rows, filter the result by @since, as in HAVING MAX(updated_at) >= @since, and put a version into event_key.");
+          "Compute it from all rows, filter the result by @since, as in HAVING MAX(updated_at) >= @since, and put a version into event_key. If the rows of a group always arrive together, add the filtered column to GROUP BY instead.");
     }
   }
 
@@ -268,11 +312,11 @@ public final class QueryWarnings {
         .filter(use -> use.token().is(UNTIL))
         .forEach(
             use ->
-                warn(
+                report(
                     use.token(),
                     "%s is used like the current time, but in scheduled runs it is the year 9000"
                         .formatted(written(use.token())),
-                    "Use it only to end the range that @since begins. To wait until a period is over, compare with CURRENT_TIMESTAMP(). docs/query.md has recipes for closed periods and for APPENDS."));
+                    "Use it only to end the range that @since begins. To wait until a period is over, compare with CURRENT_TIMESTAMP(). docs/query-recipes.md has recipes for closed periods and for APPENDS."));
   }
 
   private static boolean usesUntilAsNow(Condition condition, List<Use> range, List<Use> watermark) {

@@ -1,4 +1,4 @@
-package io.twinbox.command.check;
+package io.twinbox.handler.check;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
@@ -15,6 +15,7 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.ProcessorDefinitionHelper;
 import org.apache.camel.model.SplitDefinition;
 import org.apache.camel.model.ToDefinition;
+import org.apache.camel.model.ValidateDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.MethodCallExpression;
 import org.apache.camel.model.language.SimpleExpression;
@@ -23,7 +24,7 @@ import org.apache.camel.model.language.SimpleExpression;
  * Finds the steps of call.camel.yaml that insert a value into an HTTP request in such a way that
  * Twinbox cannot tell how to escape the value.
  */
-public final class TemplateCheck {
+final class TemplateCheck {
 
   /**
    * Matches Camel expressions that pass text on unchanged, such as ${body}. They are safe to use on
@@ -32,12 +33,17 @@ public final class TemplateCheck {
   private static final Pattern KEEPS_PIECES =
       Pattern.compile("(?s)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html)\\(.*)}( ?\\?:.*)?");
 
+  /** Matches values that cannot contain markup, or that have been escaped already. */
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "(?is)\\$\\{(minorUnits\\(|date[:-]|(int|long):|html(Encode)?\\(|base64Encode\\(|header\\.(Idempotency-Key|outbox_id)}).*");
+
   /** Matches the punctuation that marks a text as JSON, form data or a URL. */
   private static final Pattern STRUCTURE = Pattern.compile("\"\\s*:|^[{/]|[\\w\\]]=|://");
 
   private final List<ProcessorDefinition<?>> steps;
   private final Assignments assignments;
-  private final List<Finding> notes = new ArrayList<>();
+  private final List<Finding> mistakes = new ArrayList<>();
 
   /** The names of the headers and variables that hold JSON, form data or a URL. */
   private final Set<String> structured;
@@ -46,7 +52,7 @@ public final class TemplateCheck {
   private final Set<String> ofKeys;
   private final boolean sendsOtherFormat;
 
-  public TemplateCheck(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+  TemplateCheck(CamelContext camel, List<ProcessorDefinition<?>> steps) {
     this.steps = steps;
     assignments = new Assignments(camel, steps);
     sendsOtherFormat =
@@ -62,7 +68,7 @@ public final class TemplateCheck {
                     : isUnescaped(value) && Assignments.urlFormat(name) == null);
   }
 
-  public List<Finding> find() {
+  List<Finding> find() {
     for (ProcessorDefinition<?> step : steps) {
       Steps.assignments(step)
           .forEach(
@@ -78,10 +84,10 @@ public final class TemplateCheck {
               ? to.getVariableSend()
               : step instanceof ConvertVariableDefinition convert ? convert.getName() : null;
       if (unescaped.contains("variable." + variable)) {
-        noteUnescaped(step, "this step");
+        reportUnescaped(step, "this step");
       }
     }
-    return notes.stream().distinct().toList();
+    return mistakes.stream().distinct().toList();
   }
 
   private boolean hasStructure(ExpressionDefinition value) {
@@ -100,17 +106,23 @@ public final class TemplateCheck {
 
   private void checkTemplate(ProcessorDefinition<?> step, ExpressionDefinition value) {
     String outline = assignments.outline(value);
-    if (hasValues(value) && outline.startsWith("<") && !Html.is(outline)) {
-      note(
-          step,
-          "Twinbox does not escape the values in XML",
-          "Use `marshal`, or `validate` each value.");
-    }
-    if (sendsOtherFormat && hasValues(value) && !outline.equals("_") && !Json.begins(outline)) {
-      note(
-          step,
-          "the call sets a Content-Type in which Twinbox cannot escape values",
-          "If this text goes into that body, use `marshal`, or `validate` each value.");
+    boolean isXml = outline.startsWith("<") && !Html.is(outline);
+    boolean isOtherFormat =
+        sendsOtherFormat
+            && !outline.equals("_")
+            && !Json.begins(outline)
+            && reachesBody(step, value);
+    if (isXml || isOtherFormat) {
+      assignments.functions(value).stream()
+          .filter(this::mayHoldAnyText)
+          .forEach(
+              function ->
+                  report(
+                      step,
+                      "Twinbox cannot escape %s in %s"
+                          .formatted(function, isXml ? "XML" : "this Content-Type"),
+                      "Use `marshal`, or allow only harmless characters first: `validate: {simple: \"%s regex '[A-Za-z0-9 .-]*'\"}`."
+                          .formatted(function)));
     }
     for (String function : assignments.functions(value)) {
       List<String> names = Assignments.readBy(function);
@@ -121,43 +133,72 @@ public final class TemplateCheck {
               : !names.isEmpty() && function.contains("\":");
       if (!KEEPS_PIECES.matcher(function).matches()
           && (fillsIn || names.stream().anyMatch(unescaped::contains))) {
-        noteUnescaped(step, function);
+        reportUnescaped(step, function);
       }
     }
     if (value instanceof MethodCallExpression bean
         && Assignments.readBy(bean.getMethod() + " " + bean.getRef()).stream()
             .anyMatch(unescaped::contains)) {
-      noteUnescaped(step, "this method");
+      reportUnescaped(step, "this method");
     }
     if (value instanceof SimpleExpression simple
         && isUnescaped(value)
         && (simple.getTrimResult() != null
             || (simple.getResultTypeName() != null
                 && !simple.getResultTypeName().endsWith("String")))) {
-      noteUnescaped(step, "an option of this expression");
+      reportUnescaped(step, "an option of this expression");
     }
+  }
+
+  /** Returns whether a template is the body, or is kept under a name that another step reads. */
+  private boolean reachesBody(ProcessorDefinition<?> step, ExpressionDefinition value) {
+    return Steps.assignments(step).entrySet().stream()
+        .filter(set -> set.getValue().equals(value))
+        .allMatch(set -> isReadBy(steps, set.getKey()) || !set.getKey().startsWith("header."));
+  }
+
+  private boolean mayHoldAnyText(String function) {
+    return !Assignments.readBy(function).isEmpty()
+        && !HARMLESS.matcher(function).matches()
+        && steps.stream()
+            .noneMatch(
+                step ->
+                    step instanceof ValidateDefinition validate
+                        && Steps.text(validate).contains(function));
+  }
+
+  private static boolean isReadBy(List<ProcessorDefinition<?>> readers, String name) {
+    return readers.stream()
+        .flatMap(step -> Steps.expressions(step).stream())
+        .anyMatch(value -> Assignments.readBy(value).contains(name));
   }
 
   private void checkCollecting(
       ProcessorDefinition<?> step, String name, ExpressionDefinition value) {
-    if (ProcessorDefinitionHelper.isParentOfType(SplitDefinition.class, step, true)
-        && !name.startsWith("header.")
-        && Assignments.readBy(value).contains(name)) {
-      note(
+    SplitDefinition split =
+        ProcessorDefinitionHelper.findFirstParentOfType(SplitDefinition.class, step, true);
+    if (split == null || name.startsWith("header.") || !Assignments.readBy(value).contains(name)) {
+      return;
+    }
+    List<ProcessorDefinition<?>> later =
+        new ArrayList<>(steps.subList(steps.indexOf(split) + 1, steps.size()));
+    later.removeAll(Steps.withNested(split.getOutputs()));
+    if (isReadBy(later, name)) {
+      report(
           step,
           "each part of a `split` has its own %s, which is lost afterwards".formatted(name),
           "To collect items, use `loop`.");
     }
   }
 
-  private void noteUnescaped(ProcessorDefinition<?> step, String what) {
-    note(
+  private void reportUnescaped(ProcessorDefinition<?> step, String what) {
+    report(
         step,
         what + " works on a template whose values are not escaped yet",
         "Make the template the body with `setBody` first, or apply functions to its values.");
   }
 
-  private void note(ProcessorDefinition<?> step, String problem, String remedy) {
-    notes.add(Finding.at(step, problem, remedy).asNote());
+  private void report(ProcessorDefinition<?> step, String problem, String remedy) {
+    mistakes.add(Finding.at(step, problem, remedy));
   }
 }

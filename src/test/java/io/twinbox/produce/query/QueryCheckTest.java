@@ -1,4 +1,4 @@
-package io.twinbox.command.check;
+package io.twinbox.produce.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -7,7 +7,6 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.query.RowLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,32 +19,31 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class QueryWarningsTest {
+class QueryCheckTest {
 
   private static final long SEED = Long.getLong("seed", 71);
 
   static List<String> queries() {
-    return Stream.of(SqlResources.read("query-warnings.sql").split("\n\n"))
+    return Stream.of(SqlResources.read("query-mistakes.sql").split("\n\n"))
         .skip(1)
         .map(query -> query.replace("NEW", "ts >= @since AND ts < @until"))
         .toList();
   }
 
-  private static List<Finding> warnings(String query) {
-    return QueryWarnings.in("query.sql", new SqlText(query, SqlText.Dialect.BIGQUERY));
+  private static List<Finding> mistakes(String query) {
+    return QueryCheck.in("query.sql", new SqlText(query, SqlText.Dialect.BIGQUERY));
   }
 
   @ParameterizedTest
   @MethodSource("queries")
-  void sampleQueriesGetWarningsOnExactlyTheLinesMarkedWithAComment(String query) {
-    List<Finding> warnings = warnings(query);
+  void sampleQueriesHaveMistakesOnExactlyTheLinesMarkedWithAComment(String query) {
+    List<Finding> mistakes = mistakes(query);
     List<String> lines = query.lines().toList();
 
-    assertThat(warnings)
+    assertThat(mistakes)
         .as(query)
         .map(Finding::line)
         .isEqualTo(
@@ -53,13 +51,13 @@ class QueryWarningsTest {
                 .filter(line -> lines.get(line - 1).contains(" -- "))
                 .boxed()
                 .toList());
-    warnings.forEach(
-        warning ->
-            assertThat(warning.problem()).contains(lines.get(warning.line() - 1).split(" -- ")[1]));
+    mistakes.forEach(
+        mistake ->
+            assertThat(mistake.problem()).contains(lines.get(mistake.line() - 1).split(" -- ")[1]));
   }
 
   @Test
-  void theQueriesInTheManualTheExamplesAndTheTemplateGetNoWarnings() throws Exception {
+  void theQueriesInTheManualTheExamplesAndTheTemplateHaveNoMistakes() throws Exception {
     List<String> queries = new ArrayList<>();
     Pattern.compile("(?s)```sql\n(.*?)```")
         .matcher(
@@ -73,22 +71,11 @@ class QueryWarningsTest {
         queries.add(Files.readString(folder.resolve("query.sql")));
       }
     }
-    assertThat(queries).allSatisfy(query -> assertThat(warnings(query)).isEmpty());
+    assertThat(queries).allSatisfy(query -> assertThat(mistakes(query)).isEmpty());
   }
 
   @Test
-  void aQueryWarningDoesNotFailTheCheck(@TempDir Path topic) throws Exception {
-    Files.writeString(topic.resolve("query.sql"), queries().get(0));
-    Files.writeString(
-        topic.resolve("topic.properties"), "twinbox.produce.from=2026-01-01T00:00:00Z");
-    List<Finding> warnings = new ArrayList<>();
-
-    assertThat(FolderCheck.check(topic, null, warnings::add)).isEmpty();
-    assertThat(warnings).singleElement().asString().contains("query.sql:2: rows beyond this LIMIT");
-  }
-
-  @Test
-  void commentsSpacesAndLetterCaseDoNotAffectTheWarnings() {
+  void commentsSpacesAndLetterCaseDoNotAffectTheResult() {
     Random random = new Random(SEED);
     List<String> gaps = List.of(" ", "\t", "  ", " /* LIMIT 1) RAND( ' */ ");
     for (String query : queries()) {
@@ -97,7 +84,7 @@ class QueryWarningsTest {
               .map(word -> random.nextBoolean() ? word.toLowerCase(Locale.ROOT) : word)
               .map(word -> word + gaps.get(random.nextInt(gaps.size())))
               .collect(Collectors.joining());
-      assertThat(warnings(edited)).as("seed %d: %s", SEED, edited).isEqualTo(warnings(query));
+      assertThat(mistakes(edited)).as("seed %d: %s", SEED, edited).isEqualTo(mistakes(query));
     }
   }
 
@@ -116,9 +103,8 @@ class QueryWarningsTest {
       SqlText query = new SqlText(String.join(" ", words), SqlText.Dialect.BIGQUERY);
       assertThatCode(
               () -> {
-                warnings(query.toString());
-                assertThat(new RowLimit(query).query().replaceAll("\\d", ""))
-                    .isEqualTo(query.toString().replaceAll("\\d", ""));
+                mistakes(query.toString());
+                QueryCheck.delay(query);
               })
           .as("seed %d: %s", SEED, query)
           .doesNotThrowAnyException();
@@ -132,14 +118,14 @@ class QueryWarningsTest {
   @Test
   @Timeout(180)
   void deeplyNestedAndLongQueriesAreCheckedWithinTheTimeout() {
-    assertThat(warnings("(".repeat(20_000) + "SELECT 1" + ")".repeat(20_000))).isEmpty();
+    assertThat(mistakes("(".repeat(20_000) + "SELECT 1" + ")".repeat(20_000))).isEmpty();
     String selfJoins =
         IntStream.range(0, 60)
             .mapToObj(
                 i -> ", t%d AS (SELECT a.k || b.k AS k FROM t%2$d a, t%2$d b)".formatted(i + 1, i))
             .collect(Collectors.joining());
     assertThat(
-            warnings(
+            mistakes(
                 "WITH t0 AS (SELECT RAND() AS k)" + selfJoins + " SELECT k AS event_key FROM t60"))
         .hasSize(1);
   }

@@ -1,9 +1,12 @@
-package io.twinbox.command.check;
+package io.twinbox.handler.check;
 
+import io.twinbox.config.Secrets;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.request.IdempotencyKeys;
 import io.twinbox.handler.request.RequestRunner;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,82 +14,102 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.ChoiceDefinition;
-import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.ExpressionNode;
 import org.apache.camel.model.LoopDefinition;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.SplitDefinition;
-import org.apache.camel.model.ToDefinition;
 import org.apache.camel.support.EndpointHelper;
 
 /**
  * Finds HTTP requests in call.camel.yaml that may send the same idempotency key as an earlier
- * request of that route. This is only a warning, because some services allow the same key on
- * different URL paths.
+ * request to the same host.
  */
 public final class SharedKeys {
 
   private static final Pattern SETS_KEY = Pattern.compile("(?i)idempoten|request[-_]?id");
-  private static final Pattern METHOD = Pattern.compile("[?&]httpMethod=(\\w+)");
+
+  /** Matches the URI of a request that only reads, can be repeated anyway, or fetches a token. */
+  private static final Pattern NEEDS_NO_KEY =
+      Pattern.compile(
+          "(?i)[?&]httpMethod=(?!POST|PATCH)|/(oauth2?/[^?]*|(access_?)?token|login)/?(\\?|$)");
 
   private final CamelContext camel;
   private final Map<String, RouteDefinition> routes = new HashMap<>();
-  private final Set<Finding> warnings = new LinkedHashSet<>();
+  private final Set<Finding> mistakes = new LinkedHashSet<>();
 
   /** The HTTP method that the route's headers have set for the next request, or null. */
   private String method;
+
+  
 
   private SharedKeys(CamelContext camel) {
     this.camel = camel;
   }
 
-  public static List<Finding> find(CamelContext camel, List<RouteDefinition> routes) {
+  public static boolean needsKey(String uri) {
+    return !NEEDS_NO_KEY.matcher(uri).find();
+  }
+
+  /**
+   * Returns whether this value of twinbox.consume.repeat-call says that the service has no keys.
+   */
+  public static boolean ignoresKeys(String repeatCall) {
+    return repeatCall.matches("(?i)(PT)?0+\\D*");
+  }
+
+  static List<Finding> find(CamelContext camel, List<RouteDefinition> routes) {
+    if (ignoresKeys(Secrets.of(camel).asEnvironment().resolvePlaceholders("${twinbox.consume.repeat-call:}"))) {
+      return List.of();
+    }
     SharedKeys keys = new SharedKeys(camel);
     routes.forEach(route -> keys.routes.put(Steps.entry(route, camel), route));
-    keys.follow(RequestRunner.ENTRY, false);
-    return List.copyOf(keys.warnings);
+    keys.follow(RequestRunner.ENTRY, new HashSet<>());
+    return List.copyOf(keys.mistakes);
   }
 
-  private boolean follow(String entry, boolean used) {
+  private void follow(String entry, Set<String> hosts) {
     // Remove the route from the map while visiting it, because a route may call itself.
     RouteDefinition route = routes.remove(entry);
-    if (route == null) {
-      return used;
+    if (route != null) {
+      walk(route.getOutputs(), hosts);
+      routes.put(entry, route);
     }
-    boolean usedAfter = walk(route.getOutputs(), used);
-    routes.put(entry, route);
-    return usedAfter;
   }
 
-  /** Checks the steps. Returns whether a further request might reuse an idempotency key. */
-  private boolean walk(List<ProcessorDefinition<?>> steps, boolean usedBefore) {
-    boolean used = usedBefore;
+  /** Checks the steps, and updates the hosts that may have received the current key. */
+  private void walk(List<ProcessorDefinition<?>> steps, Set<String> hosts) {
     for (ProcessorDefinition<?> step : steps) {
-      if (step instanceof ToDefinition to) {
-        used = send(step, to.getUri(), used);
-      } else if (step instanceof EnrichDefinition enrich) {
-        used = send(step, Steps.text(enrich), used);
+      if (!Steps.uri(step).isEmpty()) {
+        send(step, hosts);
       } else if (step instanceof ChoiceDefinition choice) {
-        used = choose(choice, used);
+        Set<String> before = Set.copyOf(hosts);
+        hosts.clear();
+        Steps.branches(choice).forEach(branch -> hosts.addAll(after(branch, before)));
       } else if (step instanceof SplitDefinition || step instanceof LoopDefinition) {
-        used = walk(step.getOutputs(), walk(step.getOutputs(), used));
+        walk(step.getOutputs(), hosts);
+        walk(step.getOutputs(), hosts);
       } else if (step.getShortName().equals("doCatch")) {
         // A doCatch block runs after the service has rejected a request. The service did not act on
         // that request, so the block may send the same idempotency key again.
-        used |= walk(step.getOutputs(), false);
+        hosts.addAll(after(step.getOutputs(), Set.of()));
       } else {
-        used = walk(step.getOutputs(), used && !setsKey(step));
         Steps.headers(step).forEach(this::noteMethod);
+        if (setsKey(step)) {
+          hosts.clear();
+        }
+        walk(step.getOutputs(), hosts);
       }
     }
-    return used;
   }
 
-  private boolean choose(ChoiceDefinition choice, boolean used) {
-    // Do not short-circuit: every branch must be visited to collect its warnings.
-    return Steps.branches(choice).stream().map(steps -> walk(steps, used)).toList().contains(true);
+  private Set<String> after(List<ProcessorDefinition<?>> steps, Set<String> before) {
+    Set<String> hosts = new HashSet<>(before);
+    
+    walk(steps, hosts);
+    
+    return hosts;
   }
 
   private static boolean setsKey(ProcessorDefinition<?> step) {
@@ -96,6 +119,7 @@ public final class SharedKeys {
   }
 
   private void noteMethod(SetHeaderDefinition header) {
+    
     if ("CamelHttpMethod".equalsIgnoreCase(header.getName())) {
       method = Steps.text(header);
     } else if ("CamelHttpQuery".equalsIgnoreCase(header.getName()) && method == null) {
@@ -103,23 +127,25 @@ public final class SharedKeys {
     }
   }
 
-  private boolean send(ProcessorDefinition<?> step, String endpoint, boolean used) {
-    String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
+  private void send(ProcessorDefinition<?> step, Set<String> hosts) {
+    String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, Steps.uri(step));
     if (!uri.startsWith("http")) {
-      return follow(Steps.name(uri), used);
+      follow(Steps.name(uri), hosts);
+      return;
     }
-    String verb = METHOD.matcher(uri).results().map(m -> m.group(1)).findAny().orElse(method);
-    method = null;
-    boolean needsKey = verb == null || verb.matches("(?i)POST|PATCH");
-    if (needsKey && used) {
-      warnings.add(
+    boolean posts =
+        uri.contains("httpMethod=") || method == null || method.matches("(?i)POST|PATCH");
+    if (posts && needsKey(uri)  && !hosts.add(uri.replaceAll("^\\w+:/*|[/?].*", ""))) {
+      mistakes.add(
           Finding.at(
               step,
               "this request has the same Idempotency-Key as an earlier one, so the service may"
                   + " skip it and repeat its first response",
               "Set the header before each request, to `${header.Idempotency-Key}/NAME` or, in a"
-                  + " `split`, to `${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}`."));
+                  + " `split`, to `${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}`."
+                  + " If the service tells the requests apart anyway, set it to `${header.Idempotency-Key}`."));
     }
-    return used || needsKey;
+    method = null;
+    
   }
 }

@@ -1,13 +1,11 @@
-package io.twinbox.command.check;
+package io.twinbox.handler.check;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.request.Assignments;
 import io.twinbox.handler.request.LookupStep;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.model.ProcessorDefinition;
@@ -31,39 +29,26 @@ record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
         .toList();
   }
 
-  /**
-   * Warns about each step that reads a credential from a header. If it is uncertain that the header
-   * holds the credential at that step, the warning is downgraded to a note.
-   */
+  /** Reports the steps that certainly read it. Any other read fails its message. */
   private List<Finding> find(ProcessorDefinition<?> lookup, String header) {
     String name = "header." + header;
-    Pattern parameter =
-        Pattern.compile("(?i):#(\\$\\{headers?\\W+)?\\Q" + header + "\\E(?![\\w-])");
     List<ProcessorDefinition<?>> siblings = Steps.sequence(lookup);
-    List<ProcessorDefinition<?>> certain =
-        Steps.withNested(siblings.subList(siblings.indexOf(lookup) + 1, siblings.size())).stream()
-            .takeWhile(step -> !mayReplace(step, name))
-            .toList();
-    List<Finding> findings = new ArrayList<>();
-    for (ProcessorDefinition<?> step : steps) {
-      boolean reads =
-          Steps.expressions(step).stream()
-              .filter(expression -> !"constant".equals(expression.getLanguage()))
-              .flatMap(expression -> Assignments.readBy(expression).stream())
-              .anyMatch(name::equalsIgnoreCase);
-      if (reads
-          || sql(step)
-              .filter(sql -> step != lookup && parameter.matcher(sql.getQuery()).find())
-              .isPresent()) {
-        Finding finding =
-            Finding.at(
-                step,
-                LookupStep.READS_CREDENTIAL.formatted(header),
-                LookupStep.USE_VARIABLE.formatted(header));
-        findings.add(reads && certain.contains(step) ? finding : finding.asNoteInEveryEdition());
-      }
-    }
-    return findings;
+    return Steps.withNested(siblings.subList(siblings.indexOf(lookup) + 1, siblings.size()))
+        .stream()
+        .takeWhile(step -> !mayReplace(step, name))
+        .filter(
+            step ->
+                Steps.expressions(step).stream()
+                    .filter(expression -> !"constant".equals(expression.getLanguage()))
+                    .flatMap(expression -> Assignments.readBy(expression).stream())
+                    .anyMatch(name::equalsIgnoreCase))
+        .map(
+            step ->
+                Finding.at(
+                    step,
+                    LookupStep.READS_CREDENTIAL.formatted(header),
+                    LookupStep.USE_VARIABLE.formatted(header)))
+        .toList();
   }
 
   private boolean mayReplace(ProcessorDefinition<?> step, String name) {

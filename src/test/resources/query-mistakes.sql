@@ -1,4 +1,4 @@
--- Queries for QueryWarningsTest. A line that must get a warning ends with a part of it. NEW stands for the usual time range.
+-- Queries for QueryCheckTest. A line with a mistake ends with a part of it. NEW stands for the usual time range.
 
 SELECT id AS event_key, p AS payload, ts AS watermark FROM d.t WHERE NEW
 limit 1000; -- LIMIT
@@ -118,10 +118,13 @@ SELECT month_end AS watermark FROM d.t WHERE month_end >= @since AND month_end <
 SELECT ts AS watermark FROM d.t JOIN d.p ON p.created_at < @until AND t.ts < IFNULL(p.valid_to, @until)
 WHERE NEW AND day BETWEEN DATE_SUB(DATE(@since), INTERVAL 1 DAY) AND DATE_ADD(DATE(@until), INTERVAL 1 DAY)
 
-SELECT usage_end_time AS watermark FROM d.t WHERE usage_end_time BETWEEN @watermark AND @last
+SELECT usage_end_time AS watermark FROM d.t WHERE usage_end_time BETWEEN @since AND @until
 
 SELECT ts AS watermark FROM d.t WHERE NEW AND DATE_TRUNC(day, MONTH) >= DATE_TRUNC(DATE(@since), MONTH) AND day <= DATE_TRUNC(DATE(@until), MONTH)
 
 SELECT id AS event_key FROM APPENDS(TABLE d.t, @since, @until) -- year 9000
 
 SELECT id AS event_key, ts AS watermark FROM d.t WHERE NEW UNION ALL SELECT 'heartbeat', @since
+
+SELECT CONCAT(id, day) AS event_key, TIMESTAMP(day) AS watermark
+FROM d.t, UNNEST(GENERATE_DATE_ARRAY(DATE(@since), CURRENT_DATE())) AS day WHERE TIMESTAMP(day) < @until

@@ -1,0 +1,255 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.ObjectArrays;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that what fails {@code check} also stops a start, and that its advice ends both. */
+@Tag("slow")
+class MistakesTest extends CommandTestBase {
+
+  private static final String SETTINGS =
+      """
+      topic.name=orders
+      twinbox.source=orders-source
+      subscription.name=orders-ledger
+      twinbox.consumer=ledger
+      twinbox.produce.from=2026-01-01T00:00:00Z
+      twinbox.consume.repeat-call=23h
+      provider.url=https://provider.invalid
+      """;
+
+  private static final String QUERY =
+      "SELECT id AS event_key, p AS payload, ts AS watermark FROM d.t WHERE ts >= @since AND ts < @until";
+
+  private static final String NO_BIGQUERY = "bigquery.emulator.host=127.0.0.1:1";
+
+  @BeforeEach
+  void writeSettings() throws IOException {
+    topicFile("topic.properties", SETTINGS);
+    createTopicAndSubscription();
+  }
+
+  private void route(String name, String steps) throws IOException {
+    topicFile(
+        name + ".camel.yaml", "- from: {uri: 'direct:%s', steps: [%s]}".formatted(name, steps));
+  }
+
+  private String check(int exitCode, String... options) {
+    assertThat(run(ObjectArrays.concat("check", options))).as("%s%s", out, err).isEqualTo(exitCode);
+    return out.toString();
+  }
+
+  private void assertRefused(String routeSet, String problem) {
+    assertThat(check(1)).contains(problem).doesNotContain("warning:", "note:");
+    assertThatThrownBy(() -> start(routeSet, NO_BIGQUERY)).hasStackTraceContaining(problem);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          handle | to: "sql:SELECT outbox_put('a', '{}')"                     | no event key
+          handle | loop: {constant: 2, steps: [stop: {}]}                     | also skips the remaining parts
+          handle | log: '${body[total}'                                       | square bracket
+          handle | setBody: {simple: '${abs(${body[total]})}'}                | would treat 100.75 as 100
+          handle | setBody: {simple: '${body[rate]} ?: 19'}                   | also replaces 0
+          handle | to: "sql:SELECT 1; UPDATE effect SET what = 'a'; UPDATE effect SET what = 'b'?allowNoRows=true" | covers all writes
+          call   | to: '{{provider.url}}?authPasword=a'                       | is not an option
+          call   | setHeader: {name: CamelHttpQuery, constant: a=1}, to: '{{provider.url}}' | is a GET
+          call   | to: '{{provider.url}}/charges', to: '{{provider.url}}/transfers' | same Idempotency-Key
+          """)
+  void aMistakeInARouteStopsItsConsumerButNoOtherProcess(String file, String steps, String problem)
+      throws IOException {
+    route(file, steps);
+
+    assertRefused("consume", problem);
+    assertThat(start("dispatch").isRunning()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          id AS     | GENERATE_UUID() AS                    | event_key depends on GENERATE_UUID()
+          p AS      | SUM(amount) AS                        | SUM() sees only the rows after @since
+          d.t       | d.t TABLESAMPLE SYSTEM (10 PERCENT)   | TABLESAMPLE
+          @until    | @until LIMIT 10                       | beyond this LIMIT
+          @since    | @watermark                            | does not filter by @since
+          @until    | @until AND ts < CURRENT_TIMESTAMP() - INTERVAL 1 HOUR | wait for the next run
+          """)
+  void aMistakeInAQueryStopsProduceButNoOtherProcess(String right, String wrong, String problem)
+      throws IOException {
+    topicFile("topic.properties", SETTINGS + "twinbox.produce.schedule=0 0 1 * * UTC");
+    topicFile("query.sql", QUERY);
+    check(0, "--strict");
+
+    topicFile("query.sql", QUERY.replace(right, wrong));
+    assertRefused("produce", problem);
+    assertThat(start("dispatch").isRunning()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          true  | validate: {simple: "${header.type} == 'placed'"}, BOOK
+          true  | choice: {when: [{simple: "${body[test]}", steps: [stop: {}]}]}, BOOK
+          true  | setHeader: {name: a, simple: "${body[a]}"}, filter: {simple: "${header.a}", steps: [BOOK]}
+          true  | choice: {when: [{simple: "${body[real]}", steps: [BOOK]}], otherwise: {steps: [log: a]}}
+          false | choice: {when: [{simple: "${body[test]}", steps: [log: a test]}]}, BOOK
+          false | filter: {simple: "${body[extra]}", steps: [BOOK]}, BOOK
+          false | choice: {when: [{simple: "${body[a]}", steps: [BOOK]}], otherwise: {steps: [BOOK]}}
+          false | setBody: {simple: "${variable.response}"}, filter: {simple: "${body} != ''", steps: [BOOK]}
+          """)
+  void aCallForEveryEventIsRefusedIfItsHandlerBooksOnlySome(boolean isRefused, String handler)
+      throws IOException {
+    route("handle", handler.replace("BOOK", "to: 'sql:SELECT 1'"));
+    route("call", "to: '{{provider.url}}'");
+    if (isRefused) {
+      assertRefused("consume", "Begin the call with the same condition");
+      route("call", "filter: {constant: true, steps: [to: '{{provider.url}}']}");
+    }
+
+    check(0, "--strict");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "to: '{{provider.url}}/oauth/token', to: '{{provider.url}}/charges'",
+        "to: '{{provider.url}}/charges', to: 'https://other.invalid/charges'",
+        
+        "to: '{{provider.url}}/charges', KEY'}, to: '{{provider.url}}/transfers'"
+      })
+  void requestsWhoseKeysCannotClashAreAccepted(String steps) throws IOException {
+    route(
+        "call",
+        steps.replace(
+            "KEY", "setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}"));
+
+    check(0, "--strict");
+  }
+
+  @Test
+  void twoConsumersMayNotSendOneServiceTheSameKey() throws IOException {
+    route("call", "to: '{{provider.url}}/charges'");
+    Files.createDirectory(topicDir.resolve("payout"));
+    topicFile("payout/topic.properties", SETTINGS.replace("ledger", "payout"));
+    Files.copy(topicDir.resolve("handle.camel.yaml"), topicDir.resolve("payout/handle.camel.yaml"));
+    Files.copy(topicDir.resolve("post.sql"), topicDir.resolve("payout/post.sql"));
+    Files.copy(topicDir.resolve("call.camel.yaml"), topicDir.resolve("payout/call.camel.yaml"));
+    assertThat(check(1)).contains("payout sends the same idempotency key");
+
+    route("call", "to: '{{provider.url}}/charges?httpMethod=PUT'");
+    check(0, "--strict");
+  }
+
+  @Test
+  void onlyEventsWithoutAKeyAreRefused() throws IOException {
+    topicFile(
+        "post.sql",
+        """
+        SELECT outbox_put('a', jsonb_build_object('a', 1, 'event_key', 2, 'c', 3)),
+               outbox_put('a', '{}', '{}', 'order', source => 'b'),
+               outbox_put('a', '{}', event_key => NULL),
+               outbox_put('a', '{}', '{}', NULL, 'key'),
+               outbox_put('a', to_jsonb(1), event_key => :#${body[id]})
+        """);
+
+    assertThat(check(1)).contains("post.sql:1", "post.sql:2", "post.sql:3").hasLineCount(3);
+  }
+
+  @Test
+  void checkListsAllMissingSettingsAsLinesThatWorkOnceTheyAreFilledIn() throws IOException {
+    Files.delete(topicDir.resolve("topic.properties"));
+    topicFile("query.sql", QUERY.replace("d.t", "{{source.dataset}}.t"));
+    route(
+        "call",
+        "setHeader: {name: A, simple: '${properties:provider.key} ${properties:shop.region}'}, to: '{{provider.url}}'");
+
+    List<String> lines = check(1).lines().skip(1).toList();
+    assertThat(lines)
+        .filteredOn(line -> !line.startsWith("#"))
+        .map(line -> line.replaceFirst("=.*", ""))
+        .containsExactlyInAnyOrder(
+            "topic.name",
+            "twinbox.source",
+            "subscription.name",
+            "twinbox.consumer",
+            "twinbox.produce.from",
+            "twinbox.consume.repeat-call",
+            "source.dataset",
+            "provider.url",
+            "shop.region");
+
+    topicFile("topic.properties", String.join("\n", lines).replaceAll("(?m)=$", "=\\${UNSET}"));
+    check(0, "--strict");
+  }
+
+  @Test
+  void aProcessNeedsTheSettingsThatCanCostMoneyAndNamesTheValuesThatItHadBefore()
+      throws IOException {
+    topicFile("query.sql", QUERY);
+    route("call", "to: '{{provider.url}}'");
+
+    assertThatThrownBy(() -> start("produce", NO_BIGQUERY, "twinbox.produce.from="))
+        .hasMessageContainingAll("twinbox.produce.from=", "write 1970-01-01T00:00:00Z");
+    assertThatThrownBy(() -> start("consume", "twinbox.consume.repeat-call="))
+        .hasMessageContainingAll("twinbox.consume.repeat-call=", "23h keeps its behaviour");
+    assertThatThrownBy(() -> start("consume", "provider.url=https://shared.invalid"))
+        .hasStackTraceContaining("provider.url=${LEDGER_PROVIDER_URL:");
+  }
+
+  @Test
+  void testNeedsNoneOfTheSettingsThatATeamHasToChoose() throws IOException {
+    Files.delete(topicDir.resolve("topic.properties"));
+    route("call", "to: '{{provider.url}}/charges'");
+    topicFile(
+        "a.test.yaml", "- {name: It charges, events: [payload: {}], request: {path: /charges}}");
+
+    assertThat(run("test", "--strict")).as("%s%s", out, err).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          twinbox.edition=0.7                                  | docs/upgrade.md#from-an-older-edition
+          twinbox.produce.first-watermark=2026-01-01T00:00:00Z | Set twinbox.produce.from
+          twinbox.consume.max-atempts=3                        | Did you mean twinbox.consume.max-attempts
+          """)
+  void aMistakeInASettingStopsTheStartButNoRepair(String line, String advice) throws IOException {
+    topicFile("topic.properties", SETTINGS + "twinbox.edition=0.10");
+    check(0, "--strict");
+
+    topicFile("topic.properties", SETTINGS + line);
+    assertRefused("consume", advice);
+    assertThat(run("status")).as("%s", err).isZero();
+    repair("pause --consumer=ledger");
+  }
+
+  @Test
+  void aRepairIsRefusedIfTheConsumersNameIsMisspelt() throws IOException {
+    topicFile("topic.properties", SETTINGS.replace("twinbox.consumer", "twinbox.consumr"));
+
+    assertThat(commit("inbox-replay")).isOne();
+    assertThat(err.toString()).contains("Did you mean twinbox.consumer?");
+  }
+}
