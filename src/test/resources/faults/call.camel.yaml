@@ -5,4 +5,4 @@
         - to: sql:SELECT cents FROM price?outputType=SelectOne
         - convertBodyTo:
             type: String
-        - to: "{{provider.url}}/charges?responseTimeout=2000&okStatusCodeRange=200-299,409"
+        - to: "{{service.url}}/charges?responseTimeout=2000&okStatusCodeRange=200-299,409"

@@ -80,14 +80,11 @@ class OpenFaultsTest extends TotalsTestBase {
   }
 
   @Test
-  void withACustomKeyALossIsOnlyCountedBeforeEditionTen() throws IOException {
+  void withACustomKeyALossRaisesAnAlarm() throws IOException {
     String ownKey = PROPERTIES + "twinbox.consume.key=payload.id\n";
     topicFile("topic.properties", ownKey);
     lose("{\"id\": \"1\"}");
-    assertThat(troubleAfterANight()).isEmpty();
-    assertThat(rows("overview", "detail")).anyMatch(it -> it.contains("has not received 1 of"));
-
-    topicFile("topic.properties", ownKey + "twinbox.edition=0.10");
+    
     assertThat(troubleAfterANight()).hasSize(1);
     jdbc.execute("DELETE FROM pubsub_outbox");
     assertThat(troubleAfterANight()).hasSize(1);

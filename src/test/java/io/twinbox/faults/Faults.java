@@ -101,7 +101,7 @@ abstract class Faults extends TwinboxTest {
     operator = new Operator(jdbc, events, provider, checker);
     settings =
         Map.of(
-            "provider.url",
+            "service.url",
             provider.url(),
             "spring.datasource.username",
             user,

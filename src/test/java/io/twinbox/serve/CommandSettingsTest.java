@@ -65,8 +65,7 @@ class CommandSettingsTest {
       deploy         | INVOICES_TWINBOX_PRODUCE_LOOKBACK=30d | ''                          | backfill | false
       deploy         | DATASET=live                          | DATASET=live                | produce  | false
       deploy         | INVOICES_TWINBOX_PRODUCE_MAX_WAIT=3d  | ''                          | reconcile | true
-      deploy         | TWINBOX_PRODUCE_MAX_EVENTS=1          | TWINBOX_EDITION=0.9         | backfill | true
-      deploy         | TWINBOX_PRODUCE_MAX_EVENTS=1          | ''                          | backfill | false
+      deploy         | TWINBOX_PRODUCE_MAX_EVENTS=1          | ''                          | backfill | true
       deploy         | DATASET=dev                           | ''                          | produce  | false
       deploy         | MAIL_PROVIDER_URL=x                   | ''                          | produce  | false
       deploy-staging | DATASET=trial                         | GOOGLE_CLOUD_PROJECT=other  | produce  | false

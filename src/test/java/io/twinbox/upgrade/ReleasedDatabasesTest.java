@@ -209,7 +209,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
           "twinbox.topic-dir=src/test/resources/released/0571087-charges",
           "twinbox.consumer=charges",
           "twinbox.consume.repeat-call=23h",
-          "provider.url=" + provider.url(),
+          providerVariable() + "=" + provider.url(),
           "provider.key=secret");
       jdbc.execute("SELECT inbox_replay('{10,13}', 'test')");
 
@@ -252,7 +252,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
           "twinbox.consumer=billing",
           "twinbox.consume.key=payload.event_id",
           "twinbox.consume.repeat-call=23h",
-          "provider.url=" + provider.url(),
+          providerVariable() + "=" + provider.url(),
           "provider.key=secret");
       jdbc.execute("SELECT inbox_discard('{20}', 'test')");
 
@@ -291,7 +291,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
               "twinbox.consumer=" + consumer,
               "twinbox.consume.key=payload.event_id",
               "twinbox.consume.repeat-call=23h",
-              "provider.url=" + provider.url(),
+              providerVariable() + "=" + provider.url(),
               "provider.key=secret");
       List<Long> left = new ArrayList<>();
       for (String options :
@@ -330,7 +330,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
           "twinbox.consumer=fees-audit",
           "twinbox.consume.key=payload.event_id",
           "twinbox.consume.repeat-call=23h",
-          "provider.url=" + provider.url());
+          providerVariable() + "=" + provider.url());
 
       eventually().until(() -> count("effect") == 6);
       assertThat(provider.requests()).isEmpty();
