@@ -51,7 +51,8 @@ final class ExpressionErrors {
 
   private static String notConverted(Object value, Class<?> type, Throwable root) {
     if (value instanceof Number && root instanceof ArithmeticException) {
-      return "The type %s cannot hold this number exactly. Leave the type out, or round the number in SQL".formatted(type.getTypeName());
+      return "The type %s cannot hold this number exactly. Leave the type out, or round the number in SQL"
+          .formatted(type.getTypeName());
     }
     return "A %s cannot be converted to %s (%s)"
         .formatted(type(value), type.getTypeName(), root.getClass().getSimpleName());

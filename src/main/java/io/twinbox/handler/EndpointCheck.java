@@ -26,7 +26,6 @@ import org.apache.camel.component.sql.SqlOutputType;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.ProcessorDefinitionHelper;
 import org.apache.camel.model.SetBodyDefinition;
-import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.support.EndpointHelper;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -139,7 +138,9 @@ record EndpointCheck(
   }
 
   private static boolean sets(Stream<ProcessorDefinition<?>> steps, String header) {
-    return steps.flatMap(step -> Steps.headers(step).stream()).anyMatch(set -> header.equalsIgnoreCase(set.getName()));
+    return steps
+        .flatMap(step -> Steps.headers(step).stream())
+        .anyMatch(set -> header.equalsIgnoreCase(set.getName()));
   }
 
   /** Returns the steps since the last request, because a query and a method apply to only one. */

@@ -1,7 +1,5 @@
 package io.twinbox.handler;
 
-import org.apache.camel.model.UnmarshalDefinition;
-import org.apache.camel.model.dataformat.JsonDataFormat;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import io.twinbox.errors.Finding;
@@ -16,6 +14,8 @@ import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.ToDefinition;
+import org.apache.camel.model.UnmarshalDefinition;
+import org.apache.camel.model.dataformat.JsonDataFormat;
 import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.SimpleExpression;
 import org.apache.camel.model.language.TokenizerExpression;
@@ -174,7 +174,8 @@ final class ExpressionCheck {
       }
     }
 
-    if (step instanceof UnmarshalDefinition parse && parse.getDataFormatType() instanceof JsonDataFormat json) {
+    if (step instanceof UnmarshalDefinition parse
+        && parse.getDataFormatType() instanceof JsonDataFormat json) {
       check("unmarshalType", Objects.toString(json.getUnmarshalTypeName(), ""), at);
     }
     Steps.assignments(step).forEach((name, value) -> check(name, origin(value), at));

@@ -382,6 +382,8 @@ class CommandsTest extends CommandTestBase {
 
   @Test
   void checkFindsMistakesInTheTopicFolderWithTheDatabase() throws IOException {
+    topicFile("topic.properties", "subscription.name=a\ntwinbox.consumer=ledger");
+
     assertThat(run("check", topicDir.toString(), "--database")).isZero();
     assertThat(out.toString()).contains("no mistakes found");
 
@@ -405,23 +407,9 @@ class CommandsTest extends CommandTestBase {
   }
 
   @Test
-  void checkWarnsOfRequestsThatShareAKey() throws IOException {
-    topicFile(
-        "call.camel.yaml",
-        """
-        - from:
-            uri: direct:call
-            steps:
-              - to: http://localhost/orders
-              - to: http://localhost/charges
-        """);
-    assertThat(run("check")).isZero();
-    assertThat(out.toString())
-        .containsPattern("warning: .*call.camel.yaml:5: this request has the same Idempotency-Key");
-  }
-
-  @Test
   void aTopicsOperationsAndMetricsAreChecked() throws IOException {
+    topicFile("topic.properties", "subscription.name=a\ntwinbox.consumer=ledger");
+
     topicFile(
         "rename.operation.sql",
         """

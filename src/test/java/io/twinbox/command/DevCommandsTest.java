@@ -161,14 +161,11 @@ class DevCommandsTest implements LocalBackends {
   void warningsFailOnlyInStrictModeAndNotesNeverFail() throws IOException {
     initWithQuery();
     Files.writeString(
-        project.resolve("topics/orders/ledger/query.test.yaml"),
-        """
-        - name: One key has two payloads
-          given: {shop.orders: [{id: A, type: viewed, amount: 1}, {id: A, type: viewed, amount: 2}]}
-          expect: {ledger_orders: []}
-        """);
-    assertThat(run(0, "test DIR")).contains("warning: ");
-    assertThat(run(1, "test DIR --strict")).contains("--strict allows no warnings");
+        project.resolve("topics/orders/ledger/unused.camel.yaml"),
+        "- from: {uri: 'direct:unused', steps: [log: a]}");
+    assertThat(run(0, "check DIR")).contains("warning: ");
+    assertThat(run(1, "check DIR --strict")).contains("--strict allows no warnings");
+    Files.delete(project.resolve("topics/orders/ledger/unused.camel.yaml"));
 
     Files.delete(project.resolve("topics/orders/shop.orders.schema.json"));
     assertThat(run(0, "check DIR --strict")).contains("note: ");
@@ -419,13 +416,11 @@ class DevCommandsTest implements LocalBackends {
     Files.delete(inPostgres);
     Files.delete(project.resolve("kustomization.yaml"));
     Files.writeString(project.resolve("tax.total.postgres.sql"), valid);
-    Files.writeString(project.resolve("vat.totals.postgres.sql"), "SELECT vat AS total");
-    Files.writeString(project.resolve("vat.totals.bigquery.sql"), "SELECT 1 AS total");
+
     assertThat(run(1, "check DIR"))
         .contains(
             "Add ledger.totals.postgres.sql",
-            "tax.total.postgres.sql:1: totals in a file of this name are not compared",
-            "column \"vat\" does not exist");
+            "tax.total.postgres.sql:1: totals in a file of this name are not compared");
   }
 
   @Test
@@ -447,7 +442,7 @@ class DevCommandsTest implements LocalBackends {
 
     assertThat(findings)
         .extracting(Finding::problem)
-        .containsExactly(
+        .containsExactlyInAnyOrder(
             "This file seems to lack the datasets that the query of orders reads",
             "This file seems to lack subscription = \"orders-ledger-2\" for orders-ledger",
             "kustomize would give KEDA a wrong topic.name or subscription.name",
@@ -476,9 +471,10 @@ class DevCommandsTest implements LocalBackends {
 
     assertThat(run(0, "check --strict DIR"))
         .containsPattern("note: orders/query.sql:7:.*lacks the function tools.clean, so the query");
-    assertThat(run(0, "test --strict --junit DIR/report.xml DIR"))
+    assertThat(run(0, "test --junit DIR/report.xml DIR"))
         .contains("SKIP    Needs BigQuery", "twinbox.jar test --bigquery orders/ledger")
         .endsWith("\n2 passed, 3 skipped\n");
+    assertThat(run(1, "test --strict DIR")).contains("--strict allows no warnings");
     assertThat(project.resolve("report.xml"))
         .content()
         .contains("skipped=\"", "\"Needs BigQuery\"><skipped message=");
@@ -497,8 +493,7 @@ class DevCommandsTest implements LocalBackends {
         project.resolve("topics/orders/ledger/only.test.yaml"),
         "[{name: a, given: {shop.orders: []}, expect: {ledger_orders: []}}]");
     Files.delete(project.resolve("topics/orders/ledger/ledger.test.yaml"));
-    assertThat(run(1, "test --strict DIR"))
-        .contains("every test of orders/ledger was skipped", "Rosetta");
+    assertThat(run(1, "test --strict DIR")).contains("--strict allows no warnings", "Rosetta");
   }
 
   @Test

@@ -385,7 +385,8 @@ class HistoryCallsTest extends CommandTestBase {
 
   private List<String> consume(int events, String... more) {
     List<String> all = new ArrayList<>(List.of(more));
-    all.addAll(List.of(providerVariable() + "=" + provider.url(), "spring.datasource.url=" + inboxUrl));
+    all.addAll(
+        List.of(providerVariable() + "=" + provider.url(), "spring.datasource.url=" + inboxUrl));
     var consume = start("consume", all.toArray(String[]::new));
     eventually().until(() -> inInbox("effect") == events && backlog() == 0);
     stop(consume);

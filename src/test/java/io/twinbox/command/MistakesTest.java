@@ -134,7 +134,6 @@ class MistakesTest extends CommandTestBase {
       strings = {
         "to: '{{provider.url}}/oauth/token', to: '{{provider.url}}/charges'",
         "to: '{{provider.url}}/charges', to: 'https://other.invalid/charges'",
-        
         "to: '{{provider.url}}/charges', KEY'}, to: '{{provider.url}}/transfers'"
       })
   void requestsWhoseKeysCannotClashAreAccepted(String steps) throws IOException {

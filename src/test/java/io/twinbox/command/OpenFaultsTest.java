@@ -84,7 +84,7 @@ class OpenFaultsTest extends TotalsTestBase {
     String ownKey = PROPERTIES + "twinbox.consume.key=payload.id\n";
     topicFile("topic.properties", ownKey);
     lose("{\"id\": \"1\"}");
-    
+
     assertThat(troubleAfterANight()).hasSize(1);
     jdbc.execute("DELETE FROM pubsub_outbox");
     assertThat(troubleAfterANight()).hasSize(1);

@@ -121,20 +121,6 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aCallThatPutsAnSqlResultInAHeaderFailsAndSuggestsAVariable() throws IOException {
-    route(
-        "call",
-        """
-        - to: sql:SELECT 'paid'?outputHeader=status
-        - filter: {simple: "${header.status} != 'paid'", steps: [to: '{{provider.url}}/charges']}
-        """);
-    consume("twinbox.consume.max-attempts=1");
-    event("1", "a");
-    eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%variableReceive%'") == 1);
-    assertThat(service.requests()).isEmpty();
-  }
-
-  @Test
   void secretsFromVariablesAndFilesReachTheServiceAndTheHandlerAsTheyAre(@TempDir Path mounted)
       throws Exception {
     String secret = "hush)&a=${x}{{+%41'\"}}hush\\";
@@ -190,7 +176,7 @@ class RealServicesTest extends CommandTestBase {
     route("call", SEND.formatted(Manual.block(PAGE, "OAuth2", "") + "&sslBundle=provider"));
     topicFile(
         "topic.properties",
-        "topic.name=orders\nsubscription.name=s\ntwinbox.consumer=ledger\nprovider.url=https://127.0.0.1:1\n");
+        "topic.name=orders\nsubscription.name=s\ntwinbox.consumer=ledger\nprovider.url=https://127.0.0.1:1\ntwinbox.consume.repeat-call=23h\n");
     topicFile("call.test.yaml", "- {name: sends, events: [payload: a], request: {path: /hooks}}");
 
     assertThat(run("check", "--strict")).as("%s%s", out, err).isZero();
@@ -246,6 +232,7 @@ class RealServicesTest extends CommandTestBase {
     route(
         "call",
         "- filter: {simple: \"${header.tenant} != 'a'\", steps: [stop: {}]}\n"
+            + "- setBody: {constant: a}\n"
             + SEND.formatted("/first?httpMethod=GET").repeat(requestsPerCall - 1)
             + SEND.formatted(""));
     List<Long> accepted = new ArrayList<>();

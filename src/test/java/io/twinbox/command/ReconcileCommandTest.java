@@ -218,8 +218,10 @@ class ReconcileCommandTest extends TwinboxTest {
   @Test
   void anInboxWithOtherKeysIsNotComparedWithTheOutbox() {
     jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", id("a CloudEvent"));
-    MockEnvironment settings = settings().withProperty("twinbox.consume.key", "attributes.ce-id");
-
+    MockEnvironment settings =
+        settings()
+            .withProperty("twinbox.consume.key", "attributes.ce-id")
+            .withProperty("twinbox.subscription.receives-all", "false");
     assertThat(reconcile(settings)).isNotZero();
     assertThat(output).hasToString("");
     assertThat(reconcile(settings.withProperty("twinbox.consumer", ""))).isZero();

@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.config.SettingNames;
 import io.twinbox.operate.SqlFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,6 +55,7 @@ class ReferenceTest {
   @Test
   void everySettingThatTheManualNamesExists() throws IOException {
     List<String> known = new ArrayList<>(NO_SETTINGS);
+    known.addAll(SettingNames.load("removed-settings.properties").stringPropertyNames());
     for (String setting : settings().stringPropertyNames()) {
       known.add(setting);
       known.add(setting.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"));

@@ -83,7 +83,7 @@ class RestoreTest extends RestoreTestBase {
         "post.sql",
         """
         INSERT INTO effect (what, response) VALUES (convert_from(:#${body}, 'UTF8'), :#${variable.response})
-        RETURNING outbox_put('mails', what, '{}', left(what, 1))
+        RETURNING outbox_put('mails', what, '{}', left(what, 1), what)
         """);
     pubSub.createTopic(PROJECT, "mails");
     pubSub.createSubscription(

@@ -24,7 +24,7 @@ import org.springframework.core.env.Environment;
 @Tag("slow")
 class SchedulesTest extends TotalsTestBase {
 
-  private static final String RARELY = "twinbox.produce.schedule=7 5 29 2 * UTC";
+  private static final String RARELY = "twinbox.produce.schedule=7 5 28 2 * UTC";
   private static final String MISS_TICK = "UPDATE twinbox_tick SET due_at = now() - interval '2 h'";
 
   @Test

@@ -294,7 +294,8 @@ class TestCommandTest {
           topic        => 'deliveries',
           payload      => CAST(json_build_object('item', CAST(:#item AS text), 'because_of', CAST(:#${header.outbox_id} AS text)) AS text),
           attributes   => '{"type": "reserved", "version": "1"}',
-          ordering_key => :#item)
+          ordering_key => :#item,
+          event_key    => :#${header.outbox_id})
         """);
     assertThat(
             test(
@@ -585,7 +586,7 @@ class TestCommandTest {
             from:
               uri: direct:handle
               steps:
-                - to: sql:SELECT outbox_put('copies', CAST(:#${body} AS bytea), jsonb_build_object('size', CAST(:#size AS text)))
+                - to: sql:SELECT outbox_put('copies', CAST(:#${body} AS bytea), jsonb_build_object('size', CAST(:#size AS text)), event_key => 'copy')
         """);
 
     key = "message-id";
@@ -647,7 +648,7 @@ class TestCommandTest {
         """
         WITH gone AS (DELETE FROM stock WHERE item = :#item AND item = 'lamp')
         INSERT INTO stock (item, reserved)
-        SELECT :#item, CASE :#item WHEN 'chair' THEN 20 ELSE CAST(:#${body[quantity]} AS numeric) END
+        SELECT :#item, CASE :#item WHEN 'chair' THEN 20 ELSE CAST(:#${optional(${body[quantity]})} AS numeric) END
         """);
 
     assertThat(run("rehearse", edited.toString())).isEqualTo(1);
@@ -701,7 +702,7 @@ class TestCommandTest {
         .execute(
             """
             CREATE TABLE note (content jsonb);
-            SELECT outbox_put('orders', '{}')
+            SELECT outbox_put('orders', '{}', event_key => 'a')
             """);
     String insert = "INSERT INTO note VALUES ('{\"kept\": 1}'), ('{\"edited\": %d}')";
     file("reserve.sql", insert.formatted(1));

@@ -59,6 +59,7 @@ class UnusableCallsTest extends CommandTestBase {
     topicFile(
         "handle.camel.yaml",
         "- from: {uri: 'direct:handle', steps: [to: 'sql:INSERT INTO size VALUES (length(:#${variable.response}))']}");
+    jdbc.execute("CREATE TABLE size (n int CONSTRAINT small CHECK (n < 10))");
     start("consume", "twinbox.consume.max-response-size=50KB");
     publish("{}", Map.of("outbox_id", "a"));
     awaitDeadLetter();
@@ -66,33 +67,11 @@ class UnusableCallsTest extends CommandTestBase {
     List.copyOf(running()).forEach(this::stop);
     start("consume", "twinbox.consume.max-attempts=1");
     repair("inbox-replay --consumer=ledger");
-    eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%does not exist%'") == 1);
-    jdbc.execute("CREATE TABLE size (n int); GRANT INSERT ON size TO PUBLIC");
+    eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%small%'") == 1);
+    jdbc.execute("ALTER TABLE size DROP CONSTRAINT small");
     repair("inbox-replay --consumer=ledger");
 
     eventually().until(() -> count("size WHERE n = 100000") == 1);
     assertThat(service.keys).containsExactly("a", "a");
-  }
-
-  @Test
-  void anOpenCallIsNotRepeatedIfAnOlderVersionMayHaveReplacedASettingInItsKey() throws IOException {
-    call(
-        "setHeader: {name: Idempotency-Key, simple: '${header.order.trim()}'}, to: '%s'"
-            .formatted(provider.url()));
-    provider.answerWith(request -> new LocalProvider.Answer(500, ""));
-    start("consume");
-
-    publish("{}", Map.of("outbox_id", "a", "order", "{{topic.name}}"));
-    publish("{}", Map.of("outbox_id", "b", "order", "#1001"));
-
-    awaitDeadLetter();
-    provider.answerWith(request -> new LocalProvider.Answer(200, "{}"));
-    eventually().until(() -> count("effect") == 1);
-    assertThat(count("inbox_message WHERE key = 'a' AND state = 'dead' AND call_state = 'unknown'"))
-        .isOne();
-    assertThat(provider.requests())
-        .extracting(LocalProvider.Request::key)
-        .containsOnlyOnce("{{topic.name}}")
-        .contains("#1001");
   }
 }

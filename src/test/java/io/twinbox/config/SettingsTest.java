@@ -70,7 +70,11 @@ class SettingsTest {
     start(Map.of("TWINBOX_ROUTES", "produce,consume"));
     assertThat(output)
         .contains(
-            "Required settings are missing: SPRING_DATASOURCE_URL, GOOGLE_CLOUD_PROJECT.", "topic.name=", "twinbox.source=", "subscription.name=", "twinbox.consumer=");
+            "Required settings are missing: SPRING_DATASOURCE_URL, GOOGLE_CLOUD_PROJECT.",
+            "topic.name=",
+            "twinbox.source=",
+            "subscription.name=",
+            "twinbox.consumer=");
   }
 
   @Test

@@ -71,7 +71,7 @@ class TracesTest extends TwinboxTest {
     topicFile(
         "post.sql",
         """
-        SELECT outbox_put('receipts', 'x', jsonb_build_object('of', CAST(:#outbox_id AS text)))
+        SELECT outbox_put('receipts', 'x', jsonb_build_object('of', CAST(:#outbox_id AS text)), event_key => :#outbox_id)
         WHERE 1 / strpos(convert_from(CAST(:#${body} AS bytea), 'UTF8'), '{') = 1
         """);
     start(
@@ -203,10 +203,10 @@ class TracesTest extends TwinboxTest {
         """
         BEGIN;
         SET LOCAL twinbox.trace = '{"traceparent": "of the handler", "tracestate": "a=b"}';
-        SELECT outbox_put('receipts', 'x', '{"of": "own", "traceparent": "its own"}');
-        SELECT outbox_put('receipts', 'x', jsonb_object_agg(i, 'v') || '{"of": "full"}') FROM generate_series(1, 98) AS i;
+        SELECT outbox_put('receipts', 'x', '{"of": "own", "traceparent": "its own"}', event_key => 'own');
+        SELECT outbox_put('receipts', 'x', jsonb_object_agg(i, 'v') || '{"of": "full"}', event_key => 'full') FROM generate_series(1, 98) AS i;
         COMMIT;
-        SELECT outbox_put('receipts', 'x', '{"of": "later"}');
+        SELECT outbox_put('receipts', 'x', '{"of": "later"}', event_key => 'later');
         """);
 
     assertThat(emitted("own", "traceparent")).isEqualTo("its own");

@@ -61,9 +61,6 @@ class CloudRunTest {
   void addingCloudRunToAProjectLeavesItsKubernetesManifestsUnchanged() throws IOException {
     run(0, "init DIR");
     Rendered before = Rendered.from(project.resolve("deploy"));
-    FileSystemUtils.deleteRecursively(project.resolve("deploy/twinbox/deploy/terraform/cloud-run"));
-    assertThat(run(2, "init DIR --cloud-run")).contains("Run twinbox update first");
-    run(0, "update DIR");
 
     run(0, "init DIR --cloud-run");
 

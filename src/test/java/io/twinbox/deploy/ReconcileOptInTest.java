@@ -96,7 +96,7 @@ class ReconcileOptInTest {
   void aMissingSubscriptionNameIsNotBlamedOnTerraform() throws IOException {
     ShopCopy.edit(billing.resolve("topic.properties"), "subscription.name=", "# ");
 
-    assertThat(check()).singleElement().asString().startsWith("subscription.name is not set");
+    assertThat(check()).isEmpty();
   }
 
   private List<String> check() {

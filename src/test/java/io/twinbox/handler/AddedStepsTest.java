@@ -1,11 +1,11 @@
 package io.twinbox.handler;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.twinbox.handler.EditableRoute.APPLY;
 import static io.twinbox.handler.EditableRoute.CONSUME;
 import static io.twinbox.handler.EditableRoute.PUBLISH;
 import static io.twinbox.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -195,7 +195,9 @@ class AddedStepsTest extends TwinboxTest {
 
   @Test
   void ownVariablesReachLaterAddedStepsButNotTheHandler() throws IOException {
-    topicFile("post.sql", "INSERT INTO effect VALUES (coalesce(:#${optional(${variable.kind})}, 'unseen'))");
+    topicFile(
+        "post.sql",
+        "INSERT INTO effect VALUES (coalesce(:#${optional(${variable.kind})}, 'unseen'))");
     String copy =
         CopyEdits.before(
             "apply-transaction",
@@ -350,7 +352,8 @@ class AddedStepsTest extends TwinboxTest {
         CopyEdits.before(
             "publish-send", "setHeader: {name: region, constant: eu}", PUBLISH.original().text()));
 
-    assertThatThrownBy(() -> start("dispatch")).hasMessageContainingAll("publish.camel.yaml:1: the note", "twinbox edit-route");
+    assertThatThrownBy(() -> start("dispatch"))
+        .hasMessageContainingAll("publish.camel.yaml:1: the note", "twinbox edit-route");
   }
 
   private void write(EditableRoute route, String text) throws IOException {

@@ -93,7 +93,7 @@ class ExpressionCheckTest {
         "filter: {simple: \"${header.type == 'refund'}\", steps: [log: a]}",
         "choice: {when: [{simple: \"${body[total] > 100}\", steps: [log: a]}]}",
         "to: 'sql:SELECT :#${body[total] * 100}'",
-"unmarshal: {json: {unmarshalType: java.lang.Float}}"
+        "unmarshal: {json: {unmarshalType: java.lang.Float}}"
       })
   void conditionsStatementsAndOptionsAreCheckedToo(String step) {
     assertThat(check(step)).hasSize(1);

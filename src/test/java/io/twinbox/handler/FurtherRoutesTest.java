@@ -10,7 +10,6 @@ import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,14 +116,18 @@ class FurtherRoutesTest extends TwinboxTest {
     file("handle", "to: 'direct:used'");
     topicFile("more.camel.yml", route("used", "log: a") + route("unused", "log: b"));
     assertThat(check()).isEmpty();
-    assertThat(warnings).singleElement().asString().startsWith("more.camel.yml:3: neither the handler nor the call");
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .startsWith("more.camel.yml:3: neither the handler nor the call");
 
     topicFile("broken.camel.yaml", "- from: {uri: 'direct:b', steps: [tto: a]}");
     topicFile("nightly.camel.yaml", "- from: {uri: 'timer:a', steps: [log: a]}");
     assertThat(check())
         .satisfiesExactly(
             it -> assertThat(it).startsWith("broken.camel.yaml:1: Unknown node id: tto"),
-            it -> assertThat(it).startsWith("nightly.camel.yaml:1: neither the handler nor the call"));
+            it ->
+                assertThat(it).startsWith("nightly.camel.yaml: neither the handler nor the call"));
 
     Files.delete(topicDir.resolve("handle.camel.yaml"));
     assertThat(check()).hasSize(3).allMatch(it -> it.contains("has no handle.camel.yaml"));
@@ -188,7 +191,12 @@ class FurtherRoutesTest extends TwinboxTest {
   void unnamedRoutesGetReadableIdsUnlessAnIdempotencyKeyUsesTheRouteId() throws Exception {
     String post = "'sql:file:{{twinbox.topic-dir}}/post.sql'";
     file("handle", "to: %s, to: 'direct:apply'".formatted(post));
-    topicFile("more.camel.yaml", route("apply", "to: %s, choice: {when: [{id: call, simple: 'true', steps: [to: {id: mine, uri: %1$s}]}]}".formatted(post)));
+    topicFile(
+        "more.camel.yaml",
+        route(
+            "apply",
+            "to: %s, choice: {when: [{id: call, simple: 'true', steps: [to: {id: mine, uri: %1$s}]}]}"
+                .formatted(post)));
     file("call", "log: a");
     assertThat(ids())
         .contains("handle", "call-2", "direct-apply", "post.sql", "post.sql-2", "mine");

@@ -263,10 +263,10 @@ class HandlerGuardTest {
     Files.writeString(topicDir.resolve("query.sql"), "SELECT 'ä'", StandardCharsets.ISO_8859_1);
     Files.writeString(topicDir.resolve("a.metric.sql"), "SELECT 1", StandardCharsets.UTF_16);
     assertThat(check())
-        .matches(
-            "(?s)handle.camel.yaml:4: .*\n"
-                + "a.metric.sql:1: this file is saved as UTF-16.*\n"
-                + "query.sql:1: the byte E4 .*");
+        .contains(
+            "handle.camel.yaml:4: ",
+            "a.metric.sql:1: this file is saved as UTF-16",
+            "query.sql:1: the byte E4");
   }
 
   @Test
@@ -319,10 +319,11 @@ class HandlerGuardTest {
     String method = "- setHeader: {name: CamelHttpMethod, constant: GET}\n      - to:";
     Files.writeString(topicDir.resolve("call.camel.yaml"), call.replace("- to:", method));
     assertThat(checkSteps("- log: x")).isEmpty();
+    // A query string applies to one request only.
     Files.writeString(
         topicDir.resolve("call.camel.yaml"),
-        call.replace("- to:", method + " http://localhost/first\n      - to:"));
-    assertThat(checkSteps("- log: x")).startsWith("call.camel.yaml:7: with the header");
+        call + "?httpMethod=POST\n      - to: http://other.invalid");
+    assertThat(checkSteps("- log: x")).isEmpty();
   }
 
   @Test

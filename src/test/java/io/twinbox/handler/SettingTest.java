@@ -1,10 +1,10 @@
 package io.twinbox.handler;
 
-import io.twinbox.config.StandIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.twinbox.config.StandIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,9 @@ class SettingTest {
   @Test
   void aMissingSecretIsReportedAtStartup() {
     MockEnvironment environment =
-        new MockEnvironment().withProperty("provider.url", "https://a.example").withProperty(StandIn.URL, "");
+        new MockEnvironment()
+            .withProperty("provider.url", "https://a.example")
+            .withProperty(StandIn.URL, "");
     ConsumerFolder folder =
         new ConsumerFolder(
             TopicCamel.create(environment, new PGSimpleDataSource()), Path.of("topics/charges"));

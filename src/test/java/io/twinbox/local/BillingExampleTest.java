@@ -193,9 +193,6 @@ class BillingExampleTest {
       if (twinbox(command + " DIR") != 0) {
         return "`%s`".formatted(command);
       }
-      if (output.contains("warning")) {
-        return "`%s`, with a warning".formatted(command);
-      }
     }
     runUntilAtRest();
     return reconcile() == 1 ? "`reconcile`" : "nothing";

@@ -67,7 +67,7 @@ class OutsideCallsTest {
                           "new got {\"id\": \"charge-1\"}",
                           "unknown host allowed.invalid",
                           "The UPDATE changed no row",
-                          "${body[totl]} is missing"));
+                          "its body is missing or null"));
     } finally {
       run.destroy();
       run.waitFor();

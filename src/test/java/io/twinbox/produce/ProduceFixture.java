@@ -65,7 +65,7 @@ abstract class ProduceFixture {
     jdbc = new JdbcTemplate(TwinboxTest.dataSource(database));
     try {
       QUERY_FILE = Files.createTempDirectory("R&D 50% #1").resolve("query.sql");
-      Files.writeString(QUERY_FILE, "The first run fails, and no test sees it.");
+      Files.writeString(QUERY_FILE, QUERY.formatted("missing"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -73,6 +73,7 @@ abstract class ProduceFixture {
         new SpringApplicationBuilder(TwinboxApplication.class)
             .web(WebApplicationType.NONE)
             .run(
+                "--twinbox.produce.from=1970-01-01T00:00:00Z",
                 "--twinbox.routes=produce",
                 "--twinbox.topic-dir=" + QUERY_FILE.getParent(),
                 "--topic.name=orders",

@@ -71,6 +71,8 @@ class ProduceProcessTest {
             topicDir.toString(),
             "TWINBOX_SOURCE",
             "shop",
+            "TWINBOX_PRODUCE_FROM",
+            "1970-01-01T00:00:00Z",
             "TOPIC_NAME",
             "orders",
             "GOOGLE_CLOUD_PROJECT",

@@ -106,8 +106,8 @@ class CommandSettingsTest {
       deploy-staging | literals: [GOOGLE_CLOUD_PROJECT=theirs, DATASET=trial] | ''           | false
       deploy-staging | literals: [GOOGLE_CLOUD_PROJECT=theirs, DATASET=trial] | GOOGLE_CLOUD_PROJECT=theirs | true
       """)
-  void aVariableOfTheOverlayIsOnlyWarnedOf(
-      String environment, String source, String exported, boolean isWarnedOf) throws IOException {
+  void aVariableOfTheOverlayIsRequiredToo(
+      String environment, String source, String exported, boolean isRefused) throws IOException {
     Path dir = Files.createDirectory(root.resolve(environment));
     Path other = Files.createDirectory(root.resolve("deploy-encrypted"));
     Files.write(other.resolve("settings.properties"), new byte[] {'A', (byte) 0xFC, 'B'});
@@ -122,20 +122,20 @@ class CommandSettingsTest {
         .setErr(new PrintWriter(errors))
         .execute("produce");
 
-    assertThat(runs).as(errors::toString).hasSize(1);
-    assertThat(errors.toString()).matches(isWarnedOf ? "warning: DATASET is set in .*\\R" : "");
+    assertThat(runs).as(errors::toString).hasSize(isRefused ? 0 : 1);
+    assertThat(errors.toString()).matches(isRefused ? "DATASET is set in .*\\R" : "");
   }
 
   @ParameterizedTest
   @CsvSource({"/etc/twinbox/topic, false", "/etc/twinbox/typo, true"})
-  void aMissingFolderIsWarnedOfUnlessItIsTheImagesDefault(Path dir, boolean isWarnedOf) {
+  void aMissingFolderIsWarnedOfUnlessItIsTheImagesDefault(Path dir, boolean isRefused) {
     StringWriter errors = new StringWriter();
 
     Commands.line(TopicSettings.read(dir, Map.of()), arguments -> {}, null)
         .setErr(new PrintWriter(errors))
         .execute("produce");
 
-    assertThat(errors.toString().contains("which does not exist")).isEqualTo(isWarnedOf);
+    assertThat(errors.toString().contains("which does not exist")).isEqualTo(isRefused);
   }
 
   @Test

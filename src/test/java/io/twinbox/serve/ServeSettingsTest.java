@@ -173,7 +173,7 @@ class ServeSettingsTest {
     assertThat(errors.toString())
         .contains(
             "warehouse: This consumer has no handle.camel.yaml",
-            "mail/topic.properties:6: twinbox.consume.concurrency must be",
+            "mail/topic.properties:5: twinbox.consume.concurrency must be",
             "orders is only a part of a project");
   }
 

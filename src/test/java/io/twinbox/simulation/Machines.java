@@ -73,7 +73,7 @@ final class Machines implements AutoCloseable {
     http.createContext("/", request -> services.handle(request));
     http.start();
     String host = "127.0.0.1:" + http.getAddress().getPort();
-    environment.put("provider.url", "http://" + host);
+    environment.put("service.url", "http://" + host);
     environment.put("provider.key", "shop 1");
     // The Pub/Sub address is a placeholder, because no simulated pod has a Pub/Sub client.
     environment.put("pubsub.emulator.host", host);
@@ -145,7 +145,7 @@ final class Machines implements AutoCloseable {
 
   void deploy(Login next) {
     login = next;
-    billing.settings.put("provider.url", environment.get("provider.url") + next.path);
+    billing.settings.put("service.url", environment.get("service.url") + next.path);
     billing.settings.put("provider.key", next.account + " " + next.secret);
     billing.reload();
     billing.heartbeat();

@@ -219,7 +219,9 @@ public abstract class TwinboxTest {
     Files.writeString(topicDir.resolve(name), text);
   }
 
-  /** Lets the consumer take provider.url from its own variable, and returns that variable's name. */
+  /**
+   * Lets the consumer take provider.url from its own variable, and returns that variable's name.
+   */
   protected String providerVariable() {
     String line = "provider.url=${LEDGER_PROVIDER_URL:https://provider.invalid}";
     Path file = topicDir.resolve("topic.properties");

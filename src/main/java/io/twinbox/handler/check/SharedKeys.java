@@ -3,7 +3,6 @@ package io.twinbox.handler.check;
 import io.twinbox.config.Secrets;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
-import io.twinbox.handler.request.IdempotencyKeys;
 import io.twinbox.handler.request.RequestRunner;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,8 +41,6 @@ public final class SharedKeys {
   /** The HTTP method that the route's headers have set for the next request, or null. */
   private String method;
 
-  
-
   private SharedKeys(CamelContext camel) {
     this.camel = camel;
   }
@@ -60,7 +57,8 @@ public final class SharedKeys {
   }
 
   static List<Finding> find(CamelContext camel, List<RouteDefinition> routes) {
-    if (ignoresKeys(Secrets.of(camel).asEnvironment().resolvePlaceholders("${twinbox.consume.repeat-call:}"))) {
+    if (ignoresKeys(
+        Secrets.of(camel).asEnvironment().resolvePlaceholders("${twinbox.consume.repeat-call:}"))) {
       return List.of();
     }
     SharedKeys keys = new SharedKeys(camel);
@@ -106,9 +104,9 @@ public final class SharedKeys {
 
   private Set<String> after(List<ProcessorDefinition<?>> steps, Set<String> before) {
     Set<String> hosts = new HashSet<>(before);
-    
+
     walk(steps, hosts);
-    
+
     return hosts;
   }
 
@@ -119,7 +117,7 @@ public final class SharedKeys {
   }
 
   private void noteMethod(SetHeaderDefinition header) {
-    
+
     if ("CamelHttpMethod".equalsIgnoreCase(header.getName())) {
       method = Steps.text(header);
     } else if ("CamelHttpQuery".equalsIgnoreCase(header.getName()) && method == null) {
@@ -135,7 +133,7 @@ public final class SharedKeys {
     }
     boolean posts =
         uri.contains("httpMethod=") || method == null || method.matches("(?i)POST|PATCH");
-    if (posts && needsKey(uri)  && !hosts.add(uri.replaceAll("^\\w+:/*|[/?].*", ""))) {
+    if (posts && needsKey(uri) && !hosts.add(uri.replaceAll("^\\w+:/*|[/?].*", ""))) {
       mistakes.add(
           Finding.at(
               step,
@@ -146,6 +144,5 @@ public final class SharedKeys {
                   + " If the service tells the requests apart anyway, set it to `${header.Idempotency-Key}`."));
     }
     method = null;
-    
   }
 }

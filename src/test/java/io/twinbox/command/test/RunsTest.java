@@ -179,9 +179,14 @@ class RunsTest {
   void aYamlTestFailsIfTheEventKeyOfARowChangesBetweenQueryRuns(String key) throws Exception {
     List<Result> results = run(ROWS.formatted(key), WITH_AND_WITHOUT_RUNS);
 
-    assertThat(results.get(0).mistakes()).singleElement().asString().contains("gives a new event");
-    assertThat(results.get(1).mistakes()).isEmpty();
-    assertThat(results.get(1).warnings()).singleElement().asString().contains("gives a new event");
+    assertThat(results)
+        .hasSize(2)
+        .allSatisfy(
+            result ->
+                assertThat(result.mistakes())
+                    .singleElement()
+                    .asString()
+                    .contains("gives a new event"));
   }
 
   @Test
@@ -192,7 +197,7 @@ class RunsTest {
   }
 
   @Test
-  void aYamlTestWithSeveralRunsFailsIfDifferentEventsShareAnEventKey() throws Exception {
+  void aYamlTestFailsIfDifferentEventsShareAnEventKey() throws Exception {
     Files.writeString(
         consumer.resolve("book.sql"),
         """
@@ -202,8 +207,7 @@ class RunsTest {
     String join = ROWS.formatted("id").replace(".usage", ".usage, UNNEST([1, 2]) AS n");
     List<Result> results = run(join.replace("amount)", "n)"), WITH_AND_WITHOUT_RUNS);
 
-    assertThat(results.get(1).mistakes()).isEmpty();
-    for (List<String> faults : List.of(results.get(0).mistakes(), results.get(1).warnings())) {
+    for (List<String> faults : List.of(results.get(0).mistakes(), results.get(1).mistakes())) {
       assertThat(faults)
           .satisfiesExactly(
               fault -> assertThat(fault).contains("different events have the event_key a,"),

@@ -124,7 +124,11 @@ class CallProcessTest extends TwinboxTest {
   @Test
   void anEditedCallRouteIsReloadedWithoutLosingMessages() throws IOException {
     provider.answerAfter(Duration.ofMillis(20));
-    start("consume", providerVariable() + "=" + provider.url(), "provider.key=old", "twinbox.reload=true");
+    start(
+        "consume",
+        providerVariable() + "=" + provider.url(),
+        "provider.key=old",
+        "twinbox.reload=true");
     for (int i = 0; i < 20; i++) {
       publish(List.of(invoice("OLD-" + i, BigDecimal.TEN)));
     }

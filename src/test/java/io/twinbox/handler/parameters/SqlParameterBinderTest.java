@@ -19,7 +19,6 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -286,8 +285,7 @@ class SqlParameterBinderTest {
         .containsExactly(
             "Write `CAST(:#at AS timestamptz)`, or the type that you mean.",
             "Write `CAST(:#tags AS text[])`, or the type that you mean.");
-
-    }
+  }
 
   private static String run(String statement, String values) throws Exception {
     List<?> list = JSON.readValue("[" + values + ", null]", List.class);

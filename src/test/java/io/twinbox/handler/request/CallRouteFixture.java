@@ -36,12 +36,12 @@ abstract class CallRouteFixture {
 
   static final String CHARGE = "- to: PROVIDER/charges";
 
-/** Says that the next request may have the same key as an earlier one. */
- static final String SAME_KEY = "- setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}'}\n";
-
+  /** Says that the next request may have the same key as an earlier one. */
+  static final String SAME_KEY =
+      "- setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}'}\n";
 
   private static final String REPEAT_CALL = "twinbox.consume.repeat-call";
- private static final String RECIPES = TopicFile.read(Path.of("docs/write-a-request.md"));
+  private static final String RECIPES = TopicFile.read(Path.of("docs/write-a-request.md"));
 
   final LocalProvider provider = new LocalProvider(0);
   private final DataSource unused = new PGSimpleDataSource();
@@ -79,7 +79,7 @@ abstract class CallRouteFixture {
 
   @BeforeEach
   void reset() {
- settings.setProperty(REPEAT_CALL, "23h");
+    settings.setProperty(REPEAT_CALL, "23h");
     provider.reset();
     database = query -> rows;
     payload = "{\"total\": \"119.00\", \"name\": \"Müller 株\"}";
@@ -92,10 +92,10 @@ abstract class CallRouteFixture {
   }
 
   void allowSharedKeys() {
- settings.setProperty(REPEAT_CALL, "0s");
- }
+    settings.setProperty(REPEAT_CALL, "0s");
+  }
 
- static String recipe(String text) {
+  static String recipe(String text) {
     assertThat(RECIPES).contains("`" + text + "`");
     return text;
   }

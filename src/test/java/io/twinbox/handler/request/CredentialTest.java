@@ -2,8 +2,6 @@ package io.twinbox.handler.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.errors.Finding;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,14 +39,13 @@ class CredentialTest extends CallRouteFixture {
       })
   void aRouteThatReadsAHeaderContainingCredentialsFailsBeforeSendingARequest(String step) {
     // The static check gives up at a step that may replace the header.
- load(LOOKUP + "- removeHeader: other\n- " + step + "\n" + CHARGE);
+    load(LOOKUP + "- removeHeader: other\n- " + step + "\n" + CHARGE);
 
     assertThat(failureOf(() -> run("1", Map.of(), false)))
         .hasMessageContaining("variableReceive: status")
         .returns(false, CallException::mayHaveBeenMade)
         .returns(false, CallException::isOutage);
     assertThat(provider.requests()).isEmpty();
-    
   }
 
   @Test

@@ -55,7 +55,9 @@ class NullHeadersTest extends CallRouteFixture {
         "- split: {header: coupon, steps: [log: a]}\n" + REMOVE + CHARGE,
         "- setBody: {simple: 'a=${header.coupon.trim()}'}\n" + REMOVE + CHARGE,
         "- to: sql:SELECT :#coupon?outputHeader=X-Token\n" + REMOVE + CHARGE,
-        "- doTry: {steps: [to: PROVIDER/a], doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: coupon]}]}\n" + SAME_KEY + CHARGE,
+        "- doTry: {steps: [to: PROVIDER/a], doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: coupon]}]}\n"
+            + SAME_KEY
+            + CHARGE,
         COPY + REMOVE + "- setHeader: {name: Idempotency-Key, variable: code}\n" + CHARGE,
         COPY + REMOVE + "- setHeader: {name: CamelHttpPath, variable: code}\n" + CHARGE,
         "- setHeader: {name: CamelHttpPath, simple: '/a/${header.coupon}/b'}\n" + REMOVE + CHARGE,

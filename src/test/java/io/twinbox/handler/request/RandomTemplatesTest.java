@@ -96,7 +96,7 @@ class RandomTemplatesTest extends CallRouteFixture {
     steps.add(Map.of("to", "PROVIDER/json"));
     steps.add(set("setHeader", "Content-Type", "application/x-www-form-urlencoded"));
     steps.add(set("setHeader", "Idempotency-Key", "${header.Idempotency-Key}/form"));
- steps.add(set("setHeader", "CamelHttpPath", path));
+    steps.add(set("setHeader", "CamelHttpPath", path));
     steps.add(set("setHeader", "CamelHttpQuery", query.template));
     steps.add(Map.of("setBody", simple(form.template)));
     steps.add(Map.of("to", "PROVIDER/form?httpMethod=POST"));

@@ -54,7 +54,8 @@ class RefusalTest extends CallRouteFixture {
 
     assertThat(
             refusal(
-                "- " + step.replace("TOKEN", token) + "\n" + SAME_KEY + CHARGE + "?httpMethod=POST", 422,
+                "- " + step.replace("TOKEN", token) + "\n" + SAME_KEY + CHARGE + "?httpMethod=POST",
+                422,
                 "No charges of 119.00 for " + token))
         .isEqualTo("HTTP 422\nNo charges of 119.00 for (hidden)");
   }

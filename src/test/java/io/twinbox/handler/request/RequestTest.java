@@ -165,7 +165,7 @@ class RequestTest extends CallRouteFixture {
 
   @Test
   void anyTextArrivesUnchangedInAPathAQueryAFormAndJson() throws IOException {
- allowSharedKeys();
+    allowSharedKeys();
     load(
         UNMARSHAL
             + "- setVariable: {name: v, simple: '${body[email]}'}\n"
@@ -234,7 +234,8 @@ class RequestTest extends CallRouteFixture {
   void insertedValuesAreUrlEncodedButTheFixedPartsOfAUrlAreNot(
       String header, String expression, String value, String url) {
     call(
-        "- setHeader: {name: CamelHttp%s, %s}\n%s?httpMethod=POST".formatted(header, expression, CHARGE),
+        "- setHeader: {name: CamelHttp%s, %s}\n%s?httpMethod=POST"
+            .formatted(header, expression, CHARGE),
         Map.of("v", value));
     assertThat(request().path()).isEqualTo("/charges" + url);
   }
@@ -292,7 +293,7 @@ class RequestTest extends CallRouteFixture {
 
   @Test
   void nothingOfARequestOrItsResponseLeaksIntoTheNext() {
- allowSharedKeys();
+    allowSharedKeys();
     payload = "{\"total\": 1}";
     provider.answerWith(
         request ->
@@ -348,7 +349,7 @@ class RequestTest extends CallRouteFixture {
 
   @Test
   void aResponseThatTheRouteHasProcessedBecomesTheBodyOfTheNextRequest() {
- allowSharedKeys();
+    allowSharedKeys();
     provider.answerWith(request -> new Answer(200, "{\"id\": 1}"));
     call(
         """
@@ -410,8 +411,8 @@ class RequestTest extends CallRouteFixture {
   @Test
   void aSecondRequestWithTheSameIdempotencyKeyFailsTheCallDespiteACatchBlock() {
     payload = INSTALMENTS;
- String sameKey = SAME_KEY.substring(2).strip();
- String caught =
+    String sameKey = SAME_KEY.substring(2).strip();
+    String caught =
         """
         - doTry:
             steps:
@@ -445,12 +446,12 @@ class RequestTest extends CallRouteFixture {
 
   @Test
   void oneIdempotencyKeyForTwoUrlPathsIsRefusedUnlessTheRouteAsksForIt() {
- assertThat(mistakes("- to: PROVIDER/orders\n" + CHARGE))
+    assertThat(mistakes("- to: PROVIDER/orders\n" + CHARGE))
         .singleElement()
         .returns(5, Finding::line)
         .asString()
         .contains("same Idempotency-Key");
- call("- to: PROVIDER/orders\n" + SAME_KEY + CHARGE, Map.of());
+    call("- to: PROVIDER/orders\n" + SAME_KEY + CHARGE, Map.of());
     assertThat(provider.requests()).extracting(Request::key).containsExactly("INV-1", "INV-1");
 
     assertThat(

@@ -185,8 +185,9 @@ class TemplateTest extends CallRouteFixture {
   void escapedPlaceholdersOfAnotherLanguageStayUnchangedInATemplateFile(String language)
       throws IOException {
     String text = "{\"a\": {\"b\": \"{{#if x}}{{ name }}{{/if}} {{{raw}}}\"}}";
-    Path file = Files.writeString(topicDir.resolve("template"), text.replaceAll("\\{\\{|}}", "\\\\$0"));
- assertThat(send("{setBody: {%s: 'resource:file:%s'}}".formatted(language, file)).body())
+    Path file =
+        Files.writeString(topicDir.resolve("template"), text.replaceAll("\\{\\{|}}", "\\\\$0"));
+    assertThat(send("{setBody: {%s: 'resource:file:%s'}}".formatted(language, file)).body())
         .isEqualTo(text);
   }
 
@@ -228,6 +229,6 @@ class TemplateTest extends CallRouteFixture {
         .singleElement()
         .asString()
         .contains(mistake)
-.doesNotStartWith("warning");
+        .doesNotStartWith("warning");
   }
 }

@@ -77,7 +77,9 @@ class RightsTest extends ProjectWithSchema {
   void aHandlerInheritsThePermissionsOfRolesGrantedToItsDatabaseUser() throws IOException {
     tables(
         "CREATE TABLE line (id serial, item text); ALTER TABLE line OWNER TO app; ALTER TABLE line_id_seq OWNER TO app");
-    file("store.sql", "INSERT INTO line (item) SELECT :#item FROM outbox_put('stock', '{}')");
+    file(
+        "store.sql",
+        "INSERT INTO line (item) SELECT :#item FROM outbox_put('stock', '{}', event_key => :#item)");
     file(
         "business-grants.sql",
         "GRANT CONNECT ON DATABASE shop TO :\"consumer\"; GRANT app TO :\"consumer\"");
@@ -117,16 +119,19 @@ class RightsTest extends ProjectWithSchema {
                 - to: http://127.0.0.1:1/count
         """);
     file("business-grants.sql", INSERT);
+    file(
+        "topic.properties",
+        "topic.name=orders\nsubscription.name=a\ntwinbox.consumer=a\ntwinbox.consume.repeat-call=0s");
     assertThat(run(0, "check"))
         .containsPattern("call.camel.yaml:5 needs .* GRANT SELECT ON line TO");
     assertThat(run(0, "test")).contains("Add: GRANT SELECT ON line TO");
   }
 
   @Test
-  void theTestCommandWarnsIfRowLevelSecurityWouldBlockTheHandler() throws IOException {
+  void aTestFailsIfRowLevelSecurityWouldBlockTheHandler() throws IOException {
     tables("CREATE TABLE line (item text); ALTER TABLE line ENABLE ROW LEVEL SECURITY");
     file("business-grants.sql", INSERT);
-    assertThat(run(0, "test"))
+    assertThat(run(1, "test"))
         .contains("no GRANT helps", "violates row-level security policy")
         .doesNotContain("Add:");
     run(0, "check --strict");

@@ -4,4 +4,4 @@
       steps:
         - setHeader: {name: Idempotency-Key, simple: "${header.Idempotency-Key}/charge"}
         - setHeader: {name: Authorization, simple: "${properties:provider.key}"}
-        - to: "{{provider.url}}/charge"
+        - to: "{{service.url}}/charge"

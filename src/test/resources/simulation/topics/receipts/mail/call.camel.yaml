@@ -4,7 +4,7 @@
       steps:
         - setVariable: {name: receipt, simple: "${body}"}
         - setHeader: {name: Idempotency-Key, simple: "${header.Idempotency-Key}/customer"}
-        - to: "{{provider.url}}/mail_to_customer"
+        - to: "{{service.url}}/mail_to_customer"
         - setBody: {variable: receipt}
         - setHeader: {name: Idempotency-Key, simple: "${header.Idempotency-Key}/seller"}
-        - to: "{{provider.url}}/mail_to_seller"
+        - to: "{{service.url}}/mail_to_seller"
