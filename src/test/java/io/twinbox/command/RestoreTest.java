@@ -100,7 +100,8 @@ class RestoreTest extends RestoreTestBase {
         "twinbox.consumer=mail",
         "twinbox.topic-dir=" + folder,
         "twinbox.consume.repeat-call=0s",
-        providerVariable() + "=" + mailService.url());
+        "provider.url=" + mailService.url(),
+        "local-run.stand-in=" + mailService.url());
   }
 
   @Test

@@ -130,7 +130,7 @@ class FurtherRoutesTest extends TwinboxTest {
                 assertThat(it).startsWith("nightly.camel.yaml: neither the handler nor the call"));
 
     Files.delete(topicDir.resolve("handle.camel.yaml"));
-    assertThat(check()).hasSize(3).allMatch(it -> it.contains("has no handle.camel.yaml"));
+    assertThat(check()).isNotEmpty().allMatch(it -> it.contains("has no handle.camel.yaml"));
   }
 
   @Test

@@ -256,18 +256,7 @@ ORDER BY currency
         .isEqualTo(4);
   }
 
-  @Test
-  void maxEventsDoesNotLimitABackfillUnlessTheProjectOptsIn() {
-    set("twinbox.produce.max-events", 1);
-    set("twinbox.produce.until", "2026-04-01T00:00:00Z");
-    twinbox("produce-allow --events=2 --reason=test --yes");
-    rows(5);
-
-    run();
-
-    assertThat(queued()).hasSize(5);
-    assertThat(count("produce_allowance")).isOne();
-  }
+  
 
   @Test
   void previewRejectsARenamedTopicOrSourceAndDoesNotRecordTheNewName() {

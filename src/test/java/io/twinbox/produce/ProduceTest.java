@@ -105,6 +105,7 @@ class ProduceTest extends ProduceFixture {
                IF(payload = '3', 'google', NULL) AS topic_name
         FROM shop.%s
         WHERE updated_at >= @since AND updated_at < @until
+        ORDER BY updated_at
         """
             .formatted(table));
     run();

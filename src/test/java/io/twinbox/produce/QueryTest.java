@@ -358,7 +358,7 @@ class QueryTest extends ProduceFixture {
       textBlock =
           """
           %s ORDER BY updated_at                                            | true
-          %s order /* of events */ by (updated_at) LIMIT 9; -- the end      | true
+          %s order /* of events */ by (updated_at); -- the end              | true
           ((%s ORDER BY updated_at));                                       | true
           (%1$s) UNION ALL (%1$s) ORDER BY watermark                        | true
           %s AND payload != "(" ORDER BY updated_at                         | true

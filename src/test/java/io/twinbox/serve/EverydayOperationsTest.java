@@ -138,7 +138,7 @@ class EverydayOperationsTest {
         "stock/mail/call.camel.yaml",
         SampleProject.CALL.replace(
             "- to:",
-            "- setVariable: {name: text, constant: mail}\n      - setBody: {simple: '${load(file:{{twinbox.topic-dir}}/${variable.text}.txt)}'}\n      - to:"));
+            "- setVariable: {name: text, constant: mail}\n      - setBody: {simple: 'resource:file:{{twinbox.topic-dir}}/mail.txt'}\n      - to:"));
     TwinboxProcess service = serve("topics/orders/payments");
 
     try (Stream<Path> files = Files.walk(root)) {
