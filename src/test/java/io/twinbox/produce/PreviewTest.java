@@ -256,8 +256,6 @@ ORDER BY currency
         .isEqualTo(4);
   }
 
-  
-
   @Test
   void previewRejectsARenamedTopicOrSourceAndDoesNotRecordTheNewName() {
     rows(3);
