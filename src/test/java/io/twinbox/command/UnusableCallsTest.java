@@ -3,7 +3,6 @@ package io.twinbox.command;
 import static io.twinbox.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.LargeResponses;
 import java.io.IOException;
 import java.util.List;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnusableCallsTest extends CommandTestBase {
 
   @AutoClose private final LargeResponses service = new LargeResponses();
-  @AutoClose private final LocalProvider provider = new LocalProvider(0);
 
   private void call(String steps) throws IOException {
     topicFile("call.camel.yaml", "- from: {uri: 'direct:call', steps: [%s]}".formatted(steps));

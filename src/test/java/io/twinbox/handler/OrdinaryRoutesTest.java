@@ -35,7 +35,6 @@ class OrdinaryRoutesTest {
   private static final String SETTINGS =
       """
       topic.name=orders
-      twinbox.edition=0.10
       twinbox.consumer=ledger
       subscription.name=ledger
       """;
