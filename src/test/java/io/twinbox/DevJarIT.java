@@ -47,7 +47,7 @@ class DevJarIT {
     // No such host exists, so the events are applied only if the stand-in gets these requests.
     Files.writeString(
         consumer.resolve("call.camel.yaml"),
-        "- from: {uri: 'direct:call', steps: [to: '{{provider.url}}/a', to: 'https://b.invalid/b']}");
+        "- from: {uri: 'direct:call', steps: [filter: {constant: true, steps: [to: '{{provider.url}}/a', to: 'https://b.invalid/b']}]}");
     try (TwinboxProcess standIns =
         TwinboxProcess.devJar("run", project.toString(), "--only-stand-ins").start()) {
       Patience.whileAProcessStarts()

@@ -84,6 +84,9 @@ public final class SettingsCheck {
     }
     // Reading a setting fails if it refers to a variable that is not set.
     RequiredSettings.of(environment, routeSets).forEach(this::setting);
+    if (routeSets.contains("produce")) {
+      setting(Schedule.SETTING);
+    }
     boolean usesGoogle =
         routeSets.stream().anyMatch(set -> set.matches("produce|dispatch|consume"));
     List<String> missing =
@@ -211,16 +214,37 @@ public final class SettingsCheck {
             return value != null;
           });
     }
-    try {
-      Schedule.of(environment);
-    } catch (StartupException e) {
-      findings.addAll(e.findings());
-    } catch (PlaceholderResolutionException e) {
-      findings.add(
-          new Finding(
-              Schedule.SETTING + " refers to a variable that is not set",
-              "Set it, or write the value itself."));
+    if (!TopicSettings.lacks(environment, Schedule.SETTING)) {
+      try {
+        Schedule.of(environment);
+      } catch (StartupException e) {
+        e.findings()
+            .forEach(
+                it -> findings.add(at(environment, Schedule.SETTING, it.problem(), it.remedy())));
+      }
     }
     return findings;
+  }
+
+  /** Finds a name of a topic or a subscription that Pub/Sub would refuse. */
+  public static Optional<Finding> checkPubSubName(Environment environment, String name) {
+    return TopicSettings.lacks(environment, name)
+            || environment.getRequiredProperty(name).matches("(?!goog)[A-Za-z][\\w.~+%-]{2,254}")
+        ? Optional.empty()
+        : Optional.of(
+            at(
+                environment,
+                name,
+                "`%s` is not a name that Pub/Sub accepts".formatted(environment.getProperty(name)),
+                "Use 3 to 255 letters, digits and hyphens. Begin with a letter, but not with goog."));
+  }
+
+  /**
+   * Returns a mistake in a setting's value, with its line if that value is in the folder's file.
+   */
+  private static Finding at(Environment environment, String name, String problem, String remedy) {
+    return TopicSettings.isSetOutsideFiles(environment, name)
+        ? new Finding(problem, remedy)
+        : PropertiesFileCheck.finding(TopicSettings.folder(environment), name, problem, remedy);
   }
 }

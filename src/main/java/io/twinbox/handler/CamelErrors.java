@@ -27,7 +27,7 @@ public final class CamelErrors {
       return "Compare it with the examples in docs/edit-built-in-routes.md.";
     }
     if (Stream.of(RouteFile.values()).noneMatch(own -> file.endsWith(own.fileName))) {
-      return "Correct it. Until then, none of this file's routes is loaded.";
+      return "Correct it, or remove the file.";
     }
     return "Compare it with the same file in Twinbox's sample, topics/%s."
         .formatted(file.endsWith("call.camel.yaml") ? "charges" : "invoices");

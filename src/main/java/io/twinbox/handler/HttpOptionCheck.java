@@ -3,6 +3,7 @@ package io.twinbox.handler;
 import io.twinbox.config.SettingNames;
 import io.twinbox.errors.Finding;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,7 +17,7 @@ final class HttpOptionCheck {
   /** Matches the beginnings of the options for credentials, proxies and final statuses. */
   private static final String LIKE_AN_OPTION = "(?i)(o?auth(?!or)|proxy|ssl|finalStatus)[a-z0-9]*";
 
-  private static final Pattern NAME = Pattern.compile("(?:^|&)([a-zA-Z0-9]+)=");
+  private static final Pattern NAME = Pattern.compile("(?:^|&)([\\w.-]+)=");
 
   private static final List<List<String>> TOGETHER =
       List.of(
@@ -53,10 +54,17 @@ final class HttpOptionCheck {
     return Stream.concat(unknown, incomplete).toList();
   }
 
+  private static String plain(String name) {
+    return name.replaceAll("[_.-]", "").toLowerCase(Locale.ROOT);
+  }
+
   /** Short names are left out, because a service's own parameters often resemble them. */
   private static boolean isMisspelt(String name) {
+    // A name such as user_agent belongs to the service, unless it resembles a credential's option.
     return name.length() > 8
+        && (name.matches("\\p{Alnum}+") || plain(name).matches(LIKE_AN_OPTION))
         && new HttpEndpointUriFactory()
-            .propertyNames().stream().anyMatch(option -> SettingNames.distance(name, option) <= 2);
+            .propertyNames().stream()
+                .anyMatch(option -> SettingNames.distance(plain(name), plain(option)) <= 2);
   }
 }

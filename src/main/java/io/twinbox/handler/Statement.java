@@ -64,10 +64,10 @@ public record Statement(
 
   private static final Pattern OUTBOX_PUT = Pattern.compile("(?i)\\boutbox_put\"?\\s*\\(");
 
-  /** The event key is named, or is the fifth argument. */
+  /** The event key is named, or is the fifth argument. A random value is no key. */
   private static final Pattern EVENT_KEY =
       Pattern.compile(
-          "(?i)([^)]*\\bevent_key\"?\\s*(=>|:=)|([^,)]*,){4}(?!\\s*\\w+\\s*(=>|:=)))(?!\\s*NULL\\b)");
+          "(?i)([^)]*\\bevent_key\"?\\s*(=>|:=)|([^,)]*,){4}(?!\\s*\\w+\\s*(=>|:=)))(?!\\s*NULL\\b|[^,)]*\\b(gen_random_uuid|uuid_generate_v[14]\\w*|uuidv[47]|random)\\b)");
 
   /** The statement of a `sql` step: inline, or in the file that it names. */
   static Statement of(String query, CamelContext camel, LineNumberAware step) throws IOException {
@@ -177,7 +177,8 @@ public record Statement(
   }
 
   private List<Finding> eventsWithoutKey() {
-    String problem = "this event has no event key, so it can be applied twice after a restore";
+    String problem =
+        "this event has no event key that stays the same, so it can be applied twice after a restore";
     String remedy = "Pass one that identifies it, such as `event_key => :#order_id || '/shipped'`.";
     List<Finding> findings = new ArrayList<>();
     for (Matcher put = OUTBOX_PUT.matcher(text.code()); put.find(); ) {

@@ -68,6 +68,7 @@ class MistakesTest extends CommandTestBase {
           handle | setBody: {simple: '${body[rate]} ?: 19'}                   | also replaces 0
           handle | to: "sql:SELECT 1; UPDATE effect SET what = 'a'; UPDATE effect SET what = 'b'?allowNoRows=true" | covers all writes
           call   | to: '{{provider.url}}?authPasword=a'                       | is not an option
+          call   | to: '{{provider.url}}?auth_password=a'                      | is not an option
           call   | setHeader: {name: CamelHttpQuery, constant: a=1}, to: '{{provider.url}}' | is a GET
           call   | to: '{{provider.url}}/charges', to: '{{provider.url}}/transfers' | same Idempotency-Key
           """)
@@ -87,6 +88,8 @@ class MistakesTest extends CommandTestBase {
           id AS     | GENERATE_UUID() AS                    | event_key depends on GENERATE_UUID()
           p AS      | SUM(amount) AS                        | SUM() sees only the rows after @since
           d.t       | d.t TABLESAMPLE SYSTEM (10 PERCENT)   | TABLESAMPLE
+          @until    | @until AND RAND() < 0.1               | picks rows by chance
+          @until    | @until AND TIMESTAMP_DIFF(CURRENT_TIMESTAMP(), ts, HOUR) >= 1 | wait for the next run
           @until    | @until LIMIT 10                       | beyond this LIMIT
           @since    | @watermark                            | does not filter by @since
           @until    | @until AND ts < CURRENT_TIMESTAMP() - INTERVAL 1 HOUR | wait for the next run
@@ -130,6 +133,33 @@ class MistakesTest extends CommandTestBase {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          1 | filter: {simple: "${body[extra]}", steps: [setHeader: {name: b, constant: c}]}, CALL
+          1 | filter: {simple: "${header.type} == 'placed'", steps: [CALL]}
+          1 | validate: {simple: "${header.type} != null && ${body[real]} != null"}, CALL
+          0 | filter: {simple: "${header.type} == 'placed' && ${body[real]}", steps: [CALL]}
+          0 | validate: {header: type}, setVariable: {name: v, simple: "${body[real]}"}, filter: {variable: v, steps: [CALL]}
+          0 | to: '{{provider.url}}?httpMethod=GET'
+          0 | setHeader: {name: CamelHttpMethod, constant: GET}, CALL
+          """)
+  void aCallThatChangesSomethingHasToTestEachValueOfItsHandlersCondition(int exitCode, String call)
+      throws IOException {
+    route(
+        "handle",
+        """
+        setHeader: {name: a, simple: "${body[real]}"}, \
+        filter: {simple: "${header.type} == 'placed'", steps: [filter: {header: a, steps: [to: 'sql:SELECT 1']}]}
+        """);
+    route("call", call.replace("CALL", "to: '{{provider.url}}'"));
+
+    assertThat(check(exitCode).contains("Begin the call with the same")).isEqualTo(exitCode == 1);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "to: '{{provider.url}}/oauth/token', to: '{{provider.url}}/charges'",
@@ -167,11 +197,14 @@ class MistakesTest extends CommandTestBase {
         SELECT outbox_put('a', jsonb_build_object('a', 1, 'event_key', 2, 'c', 3)),
                outbox_put('a', '{}', '{}', 'order', source => 'b'),
                outbox_put('a', '{}', event_key => NULL),
-               outbox_put('a', '{}', '{}', NULL, 'key'),
+               outbox_put('a', '{}', event_key => gen_random_uuid()::text),
+               outbox_put('a', jsonb_build_object('id', gen_random_uuid()), '{}', NULL, 'key'),
                outbox_put('a', to_jsonb(1), event_key => :#${body[id]})
         """);
 
-    assertThat(check(1)).contains("post.sql:1", "post.sql:2", "post.sql:3").hasLineCount(3);
+    assertThat(check(1))
+        .contains("post.sql:1", "post.sql:2", "post.sql:3", "post.sql:4")
+        .hasLineCount(4);
   }
 
   @Test
@@ -197,7 +230,12 @@ class MistakesTest extends CommandTestBase {
             "provider.url",
             "shop.region");
 
-    topicFile("topic.properties", String.join("\n", lines).replaceAll("(?m)=$", "=\\${UNSET}"));
+    topicFile("topic.properties", String.join("\n", lines));
+    assertThat(check(1)).containsOnlyOnce("topic.properties").contains("settings are missing");
+    topicFile(
+        "topic.properties",
+        ("twinbox.produce.schedule=\n" + String.join("\n", lines))
+            .replaceAll("(?m)=$", "=\\${UNSET}"));
     check(0, "--strict");
   }
 
@@ -232,7 +270,8 @@ class MistakesTest extends CommandTestBase {
           """
           twinbox.edition=0.7                                  | docs/upgrade.md#from-an-older-edition
           twinbox.produce.first-watermark=2026-01-01T00:00:00Z | Set twinbox.produce.from
-          twinbox.consume.max-atempts=3                        | Did you mean twinbox.consume.max-attempts
+          twinbox.produce.schedule=0 0 * *                     | topic.properties:8
+          twinbox.consume.max-atempts=3                                               | Did you mean twinbox.consume.max-attempts
           """)
   void aMistakeInASettingStopsTheStartButNoRepair(String line, String advice) throws IOException {
     topicFile("topic.properties", SETTINGS + "twinbox.edition=0.10");
@@ -242,6 +281,13 @@ class MistakesTest extends CommandTestBase {
     assertRefused("consume", advice);
     assertThat(run("status")).as("%s", err).isZero();
     repair("pause --consumer=ledger");
+  }
+
+  @Test
+  void checkRefusesANameThatPubSubWouldRefuse() throws IOException {
+    topicFile("topic.properties", SETTINGS.replace("orders-ledger", "orders ledger"));
+
+    assertThat(check(1)).contains("topic.properties:3", "is not a name that Pub/Sub accepts");
   }
 
   @Test

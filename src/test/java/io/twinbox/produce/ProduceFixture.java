@@ -65,7 +65,8 @@ abstract class ProduceFixture {
     jdbc = new JdbcTemplate(TwinboxTest.dataSource(database));
     try {
       QUERY_FILE = Files.createTempDirectory("R&D 50% #1").resolve("query.sql");
-      Files.writeString(QUERY_FILE, QUERY.formatted("missing"));
+      // The first run fails, and no test sees it.
+      Files.writeString(QUERY_FILE, "SELECT missing WHERE missing >= @since AND missing < @until");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

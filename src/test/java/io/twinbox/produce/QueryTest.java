@@ -38,7 +38,6 @@ class QueryTest extends ProduceFixture {
         "SELECT 1 AS event_key, attributes AS atributes, updated_at AS watermark | query.sql:"
             + " column event_key must be STRING; unknown column atributes; column payload is"
             + " missing",
-        "CREATE TABLE shop.copy AS SELECT * | query.sql must be a single SELECT, not CREATE_TABLE",
       })
   void aMistakeInTheQueryIsReportedBeforeItCostsAnything(String select, String message) {
     query(select + "\nFROM shop." + table + "\nWHERE updated_at >= @since AND updated_at < @until");

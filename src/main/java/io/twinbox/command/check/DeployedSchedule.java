@@ -1,6 +1,7 @@
 package io.twinbox.command.check;
 
 import io.twinbox.command.check.Kustomization.Entry;
+import io.twinbox.config.PropertiesFileCheck;
 import io.twinbox.config.Schedule;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.springframework.core.env.Environment;
 
 /**
  * Keeps the schedule of the CronJob {@code produce} equal to the topic's schedule setting. It uses
@@ -25,11 +27,24 @@ public final class DeployedSchedule {
   /** Checks the CronJob's schedule. Also tries to fix it, unless {@code changes} is null. */
   public static List<Finding> check(Path dir, Consumer<String> changes) {
     Path file = dir.resolve(Kustomization.FILE);
-    Schedule schedule = Schedule.of(TopicSettings.read(dir, Map.of()));
+    if (!Files.exists(file)) {
+      return List.of();
+    }
+    Environment settings = TopicSettings.read(dir, Map.of());
+    if (TopicSettings.isSet(settings, Schedule.SETTING)
+        && TopicSettings.lacks(settings, Schedule.SETTING)) {
+      return List.of(
+          PropertiesFileCheck.finding(
+              dir,
+              Schedule.SETTING,
+              "A CronJob cannot take its schedule from a variable",
+              "Write the value itself."));
+    }
+    Schedule schedule = Schedule.of(settings);
     String cron = "schedule: \"%s\", timeZone: %s".formatted(schedule.cron(), schedule.zone());
     String spec = schedule.isOnDemand() ? "suspend: true" : cron;
     String entry = TRANSFORMER.formatted(Schedule.SETTING, spec);
-    boolean isWanted = !schedule.isDefault() && Folders.hasQuery(dir) && Files.exists(file);
+    boolean isWanted = !schedule.isDefault() && Folders.hasQuery(dir);
     Kustomization lists = new Kustomization(dir);
     List<String> actual = ours(lists).stream().map(Entry::path).toList();
     if (actual.equals(isWanted ? List.of(entry) : List.of())) {

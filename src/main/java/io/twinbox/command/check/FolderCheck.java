@@ -56,14 +56,22 @@ public final class FolderCheck implements TopicCheck.Listener {
     Folder folder = Folder.readNames(dir);
     List<String> routeSets = RouteSets.of(folder, List.of(folder));
     unset.putAll(RequiredSettings.unset(settings, routeSets));
-    Map<String, Object> datasets = new HashMap<>();
+    Map<String, Object> dummies = new HashMap<>();
+    // Report an empty line only as missing, and not also as a wrong value.
+    Map.of("twinbox.produce.from", "1970-01-01T00:00:00Z", "twinbox.consume.repeat-call", "23h")
+        .forEach(
+            (name, value) -> {
+              if (unset.containsKey(name)) {
+                dummies.put(name, value);
+              }
+            });
     for (Path query : Folders.list(dir, "{query.sql,[!.]*.totals.bigquery.sql}")) {
       for (String name : unsetIn(query)) {
         unset.putIfAbsent(name, usedIn(query));
-        datasets.put(name, "unset");
+        dummies.put(name, "unset");
       }
     }
-    mistakes.addAll(StartCheck.ofFolder(TopicSettings.read(dir, datasets), routeSets));
+    mistakes.addAll(StartCheck.ofFolder(TopicSettings.read(dir, dummies), routeSets));
     mistakes.addAll(TopicCheck.check(dir, database, this));
     unset.keySet().removeIf(name -> DeployedVariables.supply(settings, name));
     RequiredSettings.report(settings, unset).ifPresent(mistakes::add);

@@ -24,6 +24,9 @@ final class ScheduleCheck {
   private ScheduleCheck() {}
 
   static List<Finding> find(Environment settings) {
+    if (TopicSettings.lacks(settings, Schedule.SETTING)) {
+      return List.of();
+    }
     Path dir = TopicSettings.folder(settings);
     Schedule schedule = Schedule.of(settings);
     Map<String, String> mistakes = new LinkedHashMap<>();

@@ -14,6 +14,7 @@ import io.twinbox.produce.TopicQuery;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -52,6 +53,12 @@ public class StartCheck implements BeanFactoryPostProcessor {
     Path dir = TopicSettings.folder(settings);
     List<Finding> mistakes = ofFiles(settings, routeSets);
     mistakes.addAll(BindingCheck.check(settings));
+    Map.of("dispatch", "twinbox.dispatch.topic", "consume", "subscription.name")
+        .forEach(
+            (set, name) ->
+                SettingsCheck.checkPubSubName(settings, name)
+                    .filter(it -> routeSets.contains(set))
+                    .ifPresent(mistakes::add));
     boolean namesConsumer =
         !TopicSettings.inFile(settings, "twinbox.consumer").orElse("").isBlank();
     if (!Folders.hasHandler(dir)

@@ -52,6 +52,13 @@ public final class QueryCheck {
   private static final Pattern SHIFTED_CLOCK =
       Pattern.compile("(?i)" + CLOCK + "(\\([^()]*\\))?\\s*[,-]\\s*" + INTERVAL);
 
+  /** Another way to wait for the clock: TIMESTAMP_DIFF(CURRENT_TIMESTAMP(), ts, HOUR) >= 1. */
+  private static final Pattern AGE =
+      Pattern.compile(
+          "(?i)\\w+_DIFF\\(\\s*"
+              + CLOCK
+              + "(\\([^()]*\\))?\\s*,(?<time>[^;]{1,200}?),\\s*(?<unit>\\w+)\\s*\\)\\s*>=?\\s*(?<count>\\d+)");
+
   /** A longer interval is an age, as in a reminder after 30 days, and not a wait for late rows. */
   private static final int MAX_DAYS_OF_DELAY = 7;
 
@@ -90,7 +97,12 @@ public final class QueryCheck {
    * Returns for how long after their time the query holds rows back, or empty if it does not wait
    * for the clock at all.
    */
-  public static Optional<Duration> delay(SqlText sql) {
+  public static Optional<Duration> delay(SqlText query) {
+    SqlText sql =
+        new SqlText(
+            AGE.matcher(query.uncommented())
+                .replaceAll("${time} < CURRENT_TIMESTAMP() - INTERVAL ${count} ${unit}"),
+            SqlText.Dialect.BIGQUERY);
     List<String> waiting =
         new QueryCheck("", sql)
             .conditions.stream()
@@ -147,6 +159,15 @@ public final class QueryCheck {
         .filter(token -> token.is("TABLESAMPLE"))
         .forEach(
             token -> report(token, "rows outside this TABLESAMPLE may never be emitted", remedy));
+    conditions.stream()
+        .flatMap(condition -> condition.tokens.stream())
+        .filter(token -> token.is("RAND") && token.inside() != null)
+        .forEach(
+            token ->
+                report(
+                    token,
+                    "this condition picks rows by chance, so the others may never be emitted",
+                    "Remove it. For a fixed sample, test MOD(FARM_FINGERPRINT(id), 10) = 0."));
   }
 
   private void findUnstableKey() {
