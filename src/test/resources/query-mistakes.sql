@@ -42,7 +42,7 @@ SELECT GENERATE_UUID(), p FROM d.u WHERE NEW -- GENERATE_UUID()
 
 WITH a AS (SELECT GENERATE_UUID() AS id, RAND() AS r, k FROM d.u)
 SELECT CONCAT(t.id, rand, k, 'RAND()', (SELECT MAX(v) FROM d.v WHERE day < CURRENT_DATE())) AS event_key, @since AS watermark
-FROM d.t JOIN a USING (k) WHERE @since < @until AND RAND() < 2
+FROM d.t JOIN a USING (k) WHERE @since < @until
 
 SELECT CONCAT(customer, day) AS event_key, MAX(ts) AS watermark,
   CAST(SUM(amount) AS STRING) AS payload -- SUM() sees only the rows after @since (line 3)
