@@ -382,7 +382,7 @@ class CommandsTest extends CommandTestBase {
 
   @Test
   void checkFindsMistakesInTheTopicFolderWithTheDatabase() throws IOException {
-    topicFile("topic.properties", "subscription.name=a\ntwinbox.consumer=ledger");
+    topicFile("topic.properties", "subscription.name=ledger\ntwinbox.consumer=ledger");
 
     assertThat(run("check", topicDir.toString(), "--database")).isZero();
     assertThat(out.toString()).contains("no mistakes found");
@@ -408,7 +408,7 @@ class CommandsTest extends CommandTestBase {
 
   @Test
   void aTopicsOperationsAndMetricsAreChecked() throws IOException {
-    topicFile("topic.properties", "subscription.name=a\ntwinbox.consumer=ledger");
+    topicFile("topic.properties", "subscription.name=ledger\ntwinbox.consumer=ledger");
 
     topicFile(
         "rename.operation.sql",
@@ -453,7 +453,7 @@ class CommandsTest extends CommandTestBase {
     assertThat(run("rename")).isEqualTo(2);
     assertThat(err.toString()).contains("rename.operation.sql:1: the byte FC in this line");
 
-    topicFile("topic.properties", "topic.name=a\nTOPIC_NAME=b\n");
+    topicFile("topic.properties", "topic.name=orders\nTOPIC_NAME=sales\n");
     assertThat(run("outbox-replay", "--reason=why")).isEqualTo(1);
     assertThat(err.toString())
         .contains("topic.properties:2: topic.name is set twice")

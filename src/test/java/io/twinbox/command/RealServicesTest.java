@@ -176,7 +176,7 @@ class RealServicesTest extends CommandTestBase {
     route("call", SEND.formatted(Manual.block(PAGE, "OAuth2", "") + "&sslBundle=provider"));
     topicFile(
         "topic.properties",
-        "topic.name=orders\nsubscription.name=s\ntwinbox.consumer=ledger\nprovider.url=https://127.0.0.1:1\ntwinbox.consume.repeat-call=23h\n");
+        "topic.name=orders\nsubscription.name=ledger\ntwinbox.consumer=ledger\nprovider.url=https://127.0.0.1:1\ntwinbox.consume.repeat-call=23h\n");
     topicFile("call.test.yaml", "- {name: sends, events: [payload: a], request: {path: /hooks}}");
 
     assertThat(run("check", "--strict")).as("%s%s", out, err).isZero();

@@ -690,7 +690,7 @@ class TestCommandTest {
             "None of the 4 events could be compared. Rehearse other events with --last, or write a test\n"
                 + "Skipped, because the response to their call is not stored: 4, such as ");
 
-    Files.writeString(edited.resolve("topic.properties"), "topic.name=a\nTOPIC_NAME=b");
+    Files.writeString(edited.resolve("topic.properties"), "topic.name=orders\nTOPIC_NAME=sales");
     assertThat(run("test", edited.toString())).isEqualTo(1);
     assertThat(out.toString()).contains("topic.properties:2: topic.name is set twice");
   }

@@ -277,7 +277,7 @@ class HandlerGuardTest {
 
   @Test
   void misspelledSettingsOfTheTopicAreReported() throws Exception {
-    Files.writeString(topicDir.resolve("topic.properties"), "topic.name=a\ntwinbox.consummer=b\n");
+    Files.writeString(topicDir.resolve("topic.properties"), "topic.name=orders\ntwinbox.consummer=b\n");
     assertThat(checkSteps("- log: x"))
         .isEqualTo(
             "topic.properties:2: Unknown setting twinbox.consummer. Did you mean"

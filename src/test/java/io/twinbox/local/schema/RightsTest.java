@@ -121,7 +121,7 @@ class RightsTest extends ProjectWithSchema {
     file("business-grants.sql", INSERT);
     file(
         "topic.properties",
-        "topic.name=orders\nsubscription.name=a\ntwinbox.consumer=a\ntwinbox.consume.repeat-call=0s");
+        "topic.name=orders\nsubscription.name=ledger\ntwinbox.consumer=a\ntwinbox.consume.repeat-call=0s");
     assertThat(run(0, "check"))
         .containsPattern("call.camel.yaml:5 needs .* GRANT SELECT ON line TO");
     assertThat(run(0, "test")).contains("Add: GRANT SELECT ON line TO");

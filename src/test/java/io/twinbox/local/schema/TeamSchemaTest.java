@@ -231,7 +231,7 @@ class TeamSchemaTest extends ProjectWithSchema {
     tables(LINE);
     file(
         "topic.properties",
-        "topic.name=orders\nsubscription.name=a\ntwinbox.consumer=a\nshop.item=chair");
+        "topic.name=orders\nsubscription.name=ledger\ntwinbox.consumer=a\nshop.item=chair");
     file("store.sql", "INSERT INTO line\nVALUES ({{shop.item}})");
     assertThat(run(1, "check")).contains("store.sql:2: `{{shop.item}}` is not replaced");
     file("store.sql", "INSERT INTO line VALUES ('{{shop.item}}'), ('Dear {{name}}')");
