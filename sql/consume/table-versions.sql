@@ -1,7 +1,7 @@
 -- Returns a fingerprint that changes when the columns of an SQL statement's tables change, or when any function is created or dropped.
 -- It uses table names instead of OIDs, so that identical tables, such as per-tenant or recreated temporary ones, have the same fingerprint.
 SELECT CAST(tables AS text) AS tables,
-       concat((SELECT md5(string_agg(concat_ws(' ', relname, attname, atttypid), ',' ORDER BY relname, attrelid, attnum))
+       concat((SELECT md5(string_agg(concat_ws(' ', relname, attname, atttypid, atttypmod), ',' ORDER BY relname, attrelid, attnum))
                FROM pg_class
                JOIN pg_namespace ON pg_namespace.oid = relnamespace
                JOIN pg_attribute ON attrelid = pg_class.oid AND attnum > 0 AND NOT attisdropped

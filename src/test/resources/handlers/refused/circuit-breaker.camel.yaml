@@ -1,4 +1,4 @@
-# handle.camel.yaml:5: `circuitBreaker` handles errors, so a message that failed would be acknowledged. Remove it: Twinbox rolls back, stores the message and retries it later. For an error you expect, use `doTry`.
+# handle.camel.yaml:5: `circuitBreaker` may run its steps on another thread, and its fallback would hide their failure. Remove it and keep its steps: Twinbox retries a failed message, and slows down for a failing service.
 - from:
     uri: direct:handle
     steps:

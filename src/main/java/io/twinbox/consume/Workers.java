@@ -27,6 +27,7 @@ class Workers implements DisposableBean {
   private final IdempotentCaller calls;
   private final SharedTransaction shared;
   private final DeadLetters deadLetters;
+  private final HandlerIsolation isolation;
   private final Pause pause;
   private final LogAndRetry log;
 
@@ -36,9 +37,11 @@ class Workers implements DisposableBean {
       IdempotentCaller calls,
       SharedTransaction shared,
       DeadLetters deadLetters,
+      HandlerIsolation isolation,
       Pause consumePause,
       LogAndRetry log) {
     this.memory = memory;
+    this.isolation = isolation;
     this.pause = consumePause;
     this.calls = calls;
     this.shared = shared;
@@ -81,10 +84,10 @@ class Workers implements DisposableBean {
         List<Assignment> assignments = scheduler.take(calls.hasRoute() ? 1 : shared.size());
         List<Delivery> messages = assignments.get(0).messages();
         if (assignments.size() == 1 && (messages.size() == 1 || messages.get(0).isHeldBack())) {
-          applyOrStore(messages);
+          isolation.run(() -> applyOrStore(messages));
           scheduler.release(assignments.get(0), true);
         } else {
-          attemptTogether(assignments);
+          isolation.run(() -> attemptTogether(assignments));
         }
         pause.end();
       }

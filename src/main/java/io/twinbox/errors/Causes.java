@@ -54,6 +54,11 @@ public final class Causes {
     if (SqlState.isTemporaryTableDenied(root)) {
       return NO_TEMPORARY_TABLES;
     }
+    if (root instanceof PSQLException
+        && SqlState.isDataException(root)
+        && String.valueOf(root.getMessage()).startsWith("Bad value for type double")) {
+      return "A column of the type money cannot be read. Name the columns, and write CAST(amount AS numeric) for that one";
+    }
     if (root instanceof StackOverflowError) {
       return "something is nested too deeply, or calls itself (StackOverflowError)";
     }

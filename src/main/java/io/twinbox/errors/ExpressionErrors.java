@@ -50,7 +50,7 @@ final class ExpressionErrors {
   }
 
   private static String notConverted(Object value, Class<?> type, Throwable root) {
-    if (value instanceof Number && root instanceof ArithmeticException) {
+    if (root instanceof ArithmeticException) {
       return "The type %s cannot hold this number exactly. Leave the type out, or round the number in SQL"
           .formatted(type.getTypeName());
     }

@@ -54,6 +54,15 @@ public final class SqlText {
     return outer.equals(code) ? code : withoutBrackets(outer);
   }
 
+  /** Returns the position of the round bracket that closes the one before {@code start}. */
+  public static int closingBracket(String code, int start) {
+    int end = start;
+    for (int depth = 0; end < code.length() && (depth > 0 || code.charAt(end) != ')'); end++) {
+      depth += code.charAt(end) == '(' ? 1 : code.charAt(end) == ')' ? -1 : 0;
+    }
+    return end;
+  }
+
   /** Returns the SQL with spaces in place of comments. Offsets and line numbers are preserved. */
   public String uncommented() {
     return uncommented.toString();

@@ -46,7 +46,7 @@ final class AddedExpressions {
   /** Matches the start of a function, unless it only reads. Nested ones are matched separately. */
   private static final String MAY_WRITE =
       """
-      (?x) ^\\s*resource: | START (?! (?:
+      (?x) ^\\s*resource: | \\$init\\{ | }\\s*\\??~> | START (?! (?:
         VALUE }
         | (?:VALUE|FUNCTION) \\s (?:FUNCTION|[^?{}])*+ \\? (?:\\s (?:'[^'{}]*'|VALUE|FUNCTION|null) (?:\\s:)?){2} }
         | (?: (?:env|sysenv|sys)[.:][^${}?]* | (?:date:now|properties)[^$}]* | exception(?:\\.message|\\.stack[tT]race)?

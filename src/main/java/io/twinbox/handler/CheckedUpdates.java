@@ -3,12 +3,15 @@ package io.twinbox.handler;
 import com.google.common.reflect.Reflection;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
+import io.twinbox.handler.check.TableReads;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -56,8 +59,9 @@ final class CheckedUpdates extends SqlComponent {
         Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
             .filter(statement -> !statement.isBlank())
             .toList();
+    List<String> unread = unreadWrites(new SqlText(sql.getQuery()).code());
     boolean hasSeveral =
-        statements.stream().filter(it -> WRITE.matcher(it).lookingAt()).count() > 1;
+        statements.stream().filter(it -> WRITE.matcher(it).lookingAt()).count() + unread.size() > 1;
     if (sql.getEndpointUri().contains(OPTION + "=true")) {
       if (hasSeveral) {
         mistakes.add(
@@ -67,6 +71,15 @@ final class CheckedUpdates extends SqlComponent {
                 "For each write that may change nothing, %s.".formatted(SPLIT_STEP)));
       }
       return;
+    }
+    for (String name : unread) {
+      mistakes.add(
+          Finding.at(
+              step,
+              "nothing reads the result of the write `%s` in WITH, so a message is applied even if it changes no row"
+                  .formatted(name),
+              "Make it a statement of its own. Or add RETURNING, and let the main write select from `%s`."
+                  .formatted(name)));
     }
     // The option covers a whole step, so it must not be advised for one of several writes.
     String remedy = hasSeveral ? SPLIT_STEP : ADD_OPTION;
@@ -98,6 +111,25 @@ final class CheckedUpdates extends SqlComponent {
                 });
           }
         });
+  }
+
+  /** Returns the names of the writes in WITH that may find no row, without anything noticing. */
+  private static List<String> unreadWrites(String code) {
+    List<String> names = new ArrayList<>();
+    for (MatchResult query : TableReads.withQueries(code)) {
+      String body = code.substring(query.end(), SqlText.closingBracket(code, query.end()));
+      String write = checkedWrite(SqlText.withoutBrackets(body));
+      String read =
+          "(?is).*(\\b(FROM|JOIN|USING|TABLE)\\s|,)\\s*%s(?![\\w.]|\\s*\\(|\\s+AS\\s*\\().*"
+              .formatted(Pattern.quote(query.group(1)));
+      if (write != null
+          && (!write.equals("INSERT") || TableReads.readsTable(body, code))
+          && !(body.matches("(?is).*\\bRETURNING\\b.*")
+              && code.substring(query.end() + body.length()).matches(read))) {
+        names.add(query.group(1));
+      }
+    }
+    return names;
   }
 
   /** Returns the statement's keyword, such as UPDATE, if it has to change a row. Otherwise null. */

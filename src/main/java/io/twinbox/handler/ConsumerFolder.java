@@ -14,6 +14,7 @@ import io.twinbox.handler.camel.NumericSimpleLanguage;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.check.CallCheck;
+import io.twinbox.handler.check.TableReads;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class ConsumerFolder {
   private final List<Finding> mistakes = new ArrayList<>();
 
   private final List<Statement> statements = new ArrayList<>();
+  private boolean readsWithoutLock;
 
   /** The folder's copy of the route apply, or null if it has none. */
   RouteCopy apply;
@@ -108,6 +110,11 @@ public final class ConsumerFolder {
 
   public List<Statement> statements() {
     return statements;
+  }
+
+  /** Returns whether the handler reads a table, and takes no lock. Run {@link #guard} first. */
+  public boolean readsWithoutLock() {
+    return readsWithoutLock;
   }
 
   public CamelContext camel() {
@@ -208,6 +215,10 @@ public final class ConsumerFolder {
       mistakes.addAll(guard.check(part));
 
       statements.addAll(guard.statements);
+      readsWithoutLock |=
+          part.kind() == RouteFile.HANDLE
+              && TableReads.areUnlocked(
+                  guard.statements.stream().map(it -> it.placeholders().code()).toList());
     }
     Set<String> ids = new HashSet<>();
     for (RouteDefinition route : all(ReachableRoutes::routes)) {
@@ -226,6 +237,9 @@ public final class ConsumerFolder {
       } catch (StartupException e) {
         mistakes.addAll(e.findings());
       }
+    }
+    if (database != null) {
+      mistakes.addAll(SwallowedErrors.find(this, database));
     }
     warnings.addAll(further.unused(all(ReachableRoutes::routes), camel));
     mistakes.addAll(0, further.mistakes);

@@ -228,10 +228,10 @@ record EndpointCheck(
   }
 
   private Finding refused(ProcessorDefinition<?> step, String component) {
-    if (component.equals("sql-stored") && file.inTransaction) {
+    if (component.equals("sql-stored")) {
       return Finding.at(
           step,
-          "`sql-stored` is not supported in handlers",
+          "`sql-stored` is not supported, because its parameters would escape the checks for missing and rounded values",
           "Write `CALL name(:#value)` in a `sql` step, or `SELECT name(:#value)` for a function.");
     }
     if (camel.getComponent(component, true, false) == null) {

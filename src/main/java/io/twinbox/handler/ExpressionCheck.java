@@ -96,11 +96,6 @@ final class ExpressionCheck {
               "Leave out the spaces: ${replace('-','',${body[id]})}."),
           new Rule(
               "simple",
-              "\\s\\?:\\s+['\"]?(?:-?[\\d.]*[1-9][\\d.]*|true)(?![\\w-])",
-              "`?:` also replaces 0 and false with the default",
-              "Write ${iif(${body[rate]} != null,${body[rate]},19)}. To replace 0 too, test `> 0` instead."),
-          new Rule(
-              "simple",
               "\\s\\|\\|\\s+START.*\\s&&\\s+START",
               "Camel reads `A || B && C` from left to right, as `(A || B) && C`",
               "If that is what you mean, test C in a `filter` of its own. Otherwise, write `B && C || A`."),
@@ -114,8 +109,8 @@ final class ExpressionCheck {
               "START"
                   + upTo(
                       "FUNCTION|[^{}?]",
-                      "\\s(?:[<>]=?\\s|[!=]=\\s+[\\d-])(?:FUNCTION|[^{}?])*+(?<=\\s)\\?\\s"),
-              "a comparison before `?` drops decimals, so 100.75 > 100 is false",
+                      "\\s(?:[<>]=?\\s|[!=]=\\s+(?:[\\d-]|['\"]\\d+['\"]))(?:FUNCTION|[^{}?])*+(?<=\\s)\\?\\s"),
+              "a comparison before `?` is made with whole numbers, so 100.75 > 100 is false, and '007' equals '7'",
               "Write ${iif(${body[total]} > 100,large,small)}."),
           new Rule(
               "simple",

@@ -46,14 +46,16 @@ public final class StatementFit {
   /** Returns one line of error text for each SQL statement that would fail for every message. */
   public static String describeMisfits(List<Statement> statements, Connection session)
       throws SQLException {
-    if (statements.stream().anyMatch(s -> CHANGES_SESSION.matcher(s.text().uncommented()).find())) {
-      return "";
-    }
+    boolean changesSession =
+        statements.stream().anyMatch(s -> CHANGES_SESSION.matcher(s.text().uncommented()).find());
     List<Finding> findings = new ArrayList<>();
     for (Statement statement : statements) {
-      List<Finding> parsed = statement.parse(session);
-      findings.addAll(parsed.isEmpty() ? plan(statement, session) : parsed);
-      findings.addAll(deniedProcedures(statement, session));
+      findings.addAll(SwallowedErrors.find(statement, session));
+      if (!changesSession) {
+        List<Finding> parsed = statement.parse(session);
+        findings.addAll(parsed.isEmpty() ? plan(statement, session) : parsed);
+        findings.addAll(deniedProcedures(statement, session));
+      }
     }
     return findings.stream().map(Finding::toString).distinct().collect(Collectors.joining("\n"));
   }

@@ -52,19 +52,24 @@ final class StepCheck {
       "lets the message choose an endpoint. For a URL, set the header CamelHttpUri before `to`"
           + " (docs/send-webhooks.md), or CamelHttpPath and CamelHttpQuery for its path and query. For other endpoints, use `choice`.";
 
+  private static final String LIST_OF_ENDPOINTS =
+      "finds its endpoints only when it runs, so they cannot be checked. Write a `to` step for each, in a `choice` if they depend on the message.";
+
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
           Map.entry("wireTap", OTHER_THREAD),
           Map.entry("threads", OTHER_THREAD),
           Map.entry("onException", HANDLED),
           Map.entry("errorHandler", HANDLED),
-          Map.entry("circuitBreaker", HANDLED),
+          Map.entry(
+              "circuitBreaker",
+              "may run its steps on another thread, and its fallback would hide their failure. Remove it and keep its steps: Twinbox retries a failed message, and slows down for a failing service."),
           Map.entry("transacted", ALREADY_IN_TRANSACTION),
           Map.entry("policy", ALREADY_IN_TRANSACTION),
           Map.entry("idempotentConsumer", ALREADY_IN_TRANSACTION),
           Map.entry("toD", DYNAMIC),
-          Map.entry("recipientList", DYNAMIC),
-          Map.entry("routingSlip", DYNAMIC),
+          Map.entry("recipientList", LIST_OF_ENDPOINTS),
+          Map.entry("routingSlip", LIST_OF_ENDPOINTS),
           Map.entry("dynamicRouter", DYNAMIC),
           Map.entry("aggregate", "keeps acknowledged messages in memory. Collect them in a table."),
           Map.entry(
@@ -90,7 +95,10 @@ final class StepCheck {
           missing(
               step,
               e.getLanguage(),
-              "Use constant, simple or xpath, or " + Jars.howToAdd(camel, e.getLanguage())));
+              (e.getLanguage().matches("jsonpath|jq")
+                      ? "After `unmarshal: {json: {}}`, write `simple: ${body[lines][0][sku]}` for $.lines[0].sku. Or "
+                      : "Use constant, simple or xpath, or ")
+                  + Jars.howToAdd(camel, e.getLanguage())));
     }
   }
 
@@ -117,6 +125,7 @@ final class StepCheck {
   }
 
   private void checkKind(ProcessorDefinition<?> step) throws Exception {
+
     if (!STEPS.contains(step.getShortName())) {
       findings.add(refused(step, step.getShortName()));
     } else if (step instanceof ToDefinition to) {

@@ -19,13 +19,15 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Compares builds of Twinbox, which take turns. Each has its own jar, database and sample topic.
  * Arguments: produce, dispatch, consume or crash; the number of rounds; and the folders of the
- * built clones. The last one is compared with each of the others.
+ * built clones. The last one is compared with each of the others. The system properties `messages`
+ * and `customers` change the load of consume.
  */
 public final class ReleasesBenchmark extends TwinboxTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(10);
   private static final int EVENTS = 100_000;
-  private static final int MESSAGES = 20_000;
+  private static final int MESSAGES = Integer.getInteger("messages", 20_000);
+  private static final int CUSTOMERS = Integer.getInteger("customers", 5_000);
 
   private final Path clone;
   private final Recorder recorder = new Recorder();
@@ -130,7 +132,7 @@ public final class ReleasesBenchmark extends TwinboxTest {
     pubSub.addBacklog(
         TOPIC_PATH,
         IntStream.range(0, MESSAGES)
-            .mapToObj(i -> ConsumeBenchmark.invoice("C-" + i % 5_000, false))
+            .mapToObj(i -> ConsumeBenchmark.invoice("C-" + i % CUSTOMERS, false))
             .toList());
     return MESSAGES / secondsUntil(this::isDrained);
   }

@@ -65,7 +65,7 @@ class MistakesTest extends CommandTestBase {
           handle | loop: {constant: 2, steps: [stop: {}]}                     | also skips the remaining parts
           handle | log: '${body[total}'                                       | square bracket
           handle | setBody: {simple: '${abs(${body[total]})}'}                | would treat 100.75 as 100
-          handle | setBody: {simple: '${body[rate]} ?: 19'}                   | also replaces 0
+          handle | setBody: {simple: '${body[total]} * 100'}                   | does not calculate
           handle | to: "sql:SELECT 1; UPDATE effect SET what = 'a'; UPDATE effect SET what = 'b'?allowNoRows=true" | covers all writes
           call   | to: '{{provider.url}}?authPasword=a'                       | is not an option
           call   | to: '{{provider.url}}?auth_password=a'                      | is not an option
@@ -213,7 +213,7 @@ class MistakesTest extends CommandTestBase {
     topicFile("query.sql", QUERY.replace("d.t", "{{source.dataset}}.t"));
     route(
         "call",
-        "setHeader: {name: A, simple: '${properties:provider.key} ${properties:shop.region}'}, to: '{{provider.url}}'");
+        "setHeader: {name: A, simple: '${properties:provider.key} ${properties:shop.region}'}, toD: '{{provider.url}}/${header.id}'");
 
     List<String> lines = check(1).lines().skip(1).toList();
     assertThat(lines)

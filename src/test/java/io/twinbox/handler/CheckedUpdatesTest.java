@@ -52,7 +52,7 @@ class CheckedUpdatesTest {
           false | batch=true            | UPDATE t SET n = :#id
           true  | noop=true             | SELECT ';'; UPDATE t SET n = 1 WHERE id = 2
           false | noop=true             | DELETE FROM t WHERE id = 2; UPDATE t SET n = 1; UPDATE t SET n = 2 RETURNING n
-          false | noop=true             | WITH a AS (UPDATE t SET n = 1 WHERE id = 2) SELECT n FROM t WHERE id = 2 FOR UPDATE
+          false | noop=true             | WITH a AS (DELETE FROM t WHERE id = 2) SELECT n FROM t WHERE id = 2 FOR UPDATE
           """)
   void anUpdateThatChangesNoRowFailsUnlessAllowNoRowsIsSet(
       boolean fails, String option, String sql, @TempDir Path dir) throws IOException {
@@ -102,6 +102,51 @@ class CheckedUpdatesTest {
         .hasMessageContainingAll("covers all writes", "a step of its own");
     assertThat(handlers.load(dir, "- to: 'sql:SELECT 1; UPDATE t SET n = 1?allowNoRows=true'"))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          nothing reads     | false | WITH a AS (UPDATE t SET n = 1 WHERE id = 2) INSERT INTO t VALUES (2, 2)
+          nothing reads     | false | WITH a AS (UPDATE t SET n = 1 RETURNING id), b AS (SELECT 1) SELECT 1 FROM b
+          nothing reads     | false | WITH a AS (INSERT INTO t SELECT 2, n FROM t WHERE id = 2) SELECT 1
+          covers all writes | true  | WITH a AS (UPDATE t SET n = 1) INSERT INTO t SELECT 2, 2
+                            | true  | WITH a AS (UPDATE t SET n = 1) SELECT 1
+                            | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, a.n FROM t, a
+                            | false | WITH a AS (INSERT INTO t VALUES (2, 2) RETURNING n), b AS (INSERT INTO t SELECT 3, n FROM a) SELECT 1
+          """)
+  void aWriteInAWithClauseThatNothingReadsIsRefused(
+      String problem, boolean allowNoRows, String sql, @TempDir Path dir) {
+    String step = "- to: 'sql:%s?allowNoRows=%s'".formatted(sql, allowNoRows);
+
+    if (problem == null) {
+      assertThat(handlers.load(dir, step)).isEmpty();
+    } else {
+      assertThatThrownBy(() -> handlers.load(dir, step)).hasMessageContaining(problem);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, SelectList, 0",
+    "2, SelectOne, 0",
+    "1, SelectOne, 1",
+    "1, SelectList&noop=true, 1"
+  })
+  void theUpdateCountAfterReturningIsThatOfItsOwnStatement(
+      int id, String options, int count, @TempDir Path dir) {
+    handlers.load(
+        dir,
+        """
+        - to: sql:INSERT INTO t VALUES (3, 0), (4, 0)
+        - to: sql:UPDATE t SET n = NULL WHERE id = %d RETURNING n?allowNoRows=true&outputType=%s
+        """
+            .formatted(id, options));
+
+    assertThat(handlers.run("", Map.of()).getMessage().getHeaders())
+        .containsEntry("CamelSqlUpdateCount", count);
   }
 
   @Test

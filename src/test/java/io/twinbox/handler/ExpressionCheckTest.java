@@ -68,7 +68,7 @@ class ExpressionCheckTest {
           ${replace('-', '', ${body[id]})} ; spaces ; ${replace('-','',${body[id]})} ; INV17
           ${substringAfter(${body[id]}, '-')} ; spaces ; ${substringAfter(${body[id]},'-')} ; 17
           ${contains(${body[id]}, 'INV')} ; spaces ; ${contains(${body[id]},'INV')} ; true
-          ${body[rate]} ?: 19 ; iif ; ${iif(${body[rate]} != null,${body[rate]},19)} ; 0
+          ${${body[id]} == '007' ? 'a' : 'b'} ; iif ; ${iif(${body[id]} == '007',a,b)} ; b
           ${iif(${body[rate]} == 0 || ${body[id]} == 'x' && ${body[id]} == 'y',a,b)} ; B && C || A ; ${iif(${body[id]} == 'x' && ${body[id]} == 'y' || ${body[rate]} == 0,a,b)} ; a
           ${iif(${body[total]} > 0,'charge','refund')} ; Leave them out ; ${iif(${body[total]} > 0,charge,refund)} ; charge
           ${${body[total]} > 100 ? 'large' : 'small'} ; iif ; ${iif(${body[total]} > 100,large,small)} ; large

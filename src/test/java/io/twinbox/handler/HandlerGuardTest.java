@@ -277,7 +277,8 @@ class HandlerGuardTest {
 
   @Test
   void misspelledSettingsOfTheTopicAreReported() throws Exception {
-    Files.writeString(topicDir.resolve("topic.properties"), "topic.name=orders\ntwinbox.consummer=b\n");
+    Files.writeString(
+        topicDir.resolve("topic.properties"), "topic.name=orders\ntwinbox.consummer=b\n");
     assertThat(checkSteps("- log: x"))
         .isEqualTo(
             "topic.properties:2: Unknown setting twinbox.consummer. Did you mean"
@@ -326,14 +327,28 @@ class HandlerGuardTest {
     assertThat(checkSteps("- log: x")).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          setBody: {jsonpath: $.a}                         | `simple: ${body[lines][0][sku]}`
+          routingSlip: {constant: 'direct:a,direct:b'}     | Write a `to` step for each
+          circuitBreaker: {steps: [log: a]}                | Remove it and keep its steps
+          to: 'sql-stored:book(INTEGER ${header.id})'      | the checks for missing and rounded values
+          """)
+  void anOrdinaryStepThatIsRefusedGetsItsTrueReason(String step, String reason) throws Exception {
+    assertThat(checkSteps("- " + step)).contains(reason).doesNotContain("lets the message choose");
+  }
+
   @Test
   void whatIsNotInTheImageIsNamed() throws Exception {
     for (Map.Entry<String, String> step :
         Map.of(
                 "jslt", "- to: jslt:file:a.jslt",
                 "xslt-saxon", "- to: xslt-saxon:a.xsl",
-                "csv", "- unmarshal:\n    csv: {}",
-                "jq", "- setBody:\n    jq: .a")
+                "zipFile", "- unmarshal:\n    zipFile: {}",
+                "groovy", "- setBody:\n    groovy: a")
             .entrySet()) {
       assertThat(checkSteps(step.getValue()))
           .startsWith(

@@ -116,6 +116,14 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
+  void aHandlerCanUseADataFormatFromAJar() throws Exception {
+    handle(
+        "marshal: {zipFile: {}}, unmarshal: {zipFile: {}}, to: 'sql:INSERT INTO stock (item) VALUES (:#${bodyAs(String)})'");
+
+    assertThat(mistakesOfTest("events: [payload: pen], expect: {stock: [item: pen]}")).isEmpty();
+  }
+
+  @Test
   void aBeanCannotEndTheHandlersTransactionHoweverItGetsItsConnection() throws Exception {
     handle("bean: {beanType: com.example.Jdbc, method: write}");
 

@@ -87,6 +87,7 @@ class RouteCopyTest {
       publish-send    | log: '${body[0].message}'                              | is not available
       publish-send    | to: 'micrometer:counter:n?increment=${body.remove(0)}' | is not available
       consume-attempt | setVariable: {name: a, simple: '${setHeader(a,b)}'}    | is not available
+      consume-attempt | log: "$init{ $response := 'a'; }init$ a"              | is not available
       consume-attempt | log: '${uppercase(${exchange.setRouteStop(true)})}'    | is not available
       consume-attempt | choice: {when: [{simple: '${bean:x}', steps: [log: a]}]} | is not available
       consume-attempt | setVariable: {name: a, method: {ref: inbox}}           | `method` cannot be added

@@ -7,7 +7,10 @@ import io.twinbox.config.SettingsCheck;
 import io.twinbox.consume.DeadLetters;
 import io.twinbox.consume.MessageKey;
 import io.twinbox.errors.Causes;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
 import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.SwallowedErrors;
 import io.twinbox.handler.TopicCamel;
 import io.twinbox.handler.UnsetSettings;
 import io.twinbox.handler.call.IdempotentCaller;
@@ -44,6 +47,8 @@ final class HandlerRunner implements AutoCloseable {
     call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
 
     folder.guard(database.connection, null);
+    ConnectionCallback<List<Finding>> swallowed = session -> SwallowedErrors.find(folder, session);
+    StartupException.throwIfAny(database.jdbc.getJdbcOperations().execute(swallowed));
     bindBeansOfApply();
     folder.loadApply();
     folder.startWithCamel();

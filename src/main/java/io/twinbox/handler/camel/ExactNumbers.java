@@ -1,13 +1,19 @@
 package io.twinbox.handler.camel;
 
+import com.google.common.collect.Iterables;
 import com.google.common.primitives.Primitives;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.camel.CamelContext;
 import org.apache.camel.TypeConverter;
+import org.apache.camel.TypeConverterExists;
+import org.apache.camel.spi.TypeConverterRegistry;
 import org.apache.camel.support.SimpleTypeConverter;
+import org.springframework.aop.support.AopUtils;
 
 /** Makes a conversion fail if it would change a number. Camel would turn 100.75 into 100. */
 public final class ExactNumbers {
@@ -19,14 +25,39 @@ public final class ExactNumbers {
   private ExactNumbers() {}
 
   public static void addTo(CamelContext camel) {
+    camel.getTypeConverterRegistry().setTypeConverterExists(TypeConverterExists.Override);
     for (Class<?> source : SOURCES) {
       add(camel, source, Long.class, BigDecimal::longValue);
       add(camel, source, Integer.class, BigDecimal::intValue);
       add(camel, source, Short.class, BigDecimal::shortValue);
       add(camel, source, BigInteger.class, BigDecimal::toBigInteger);
-      add(camel, source, Float.class, BigDecimal::floatValue);
+      add(camel, source, Byte.class, BigDecimal::byteValue);
     }
-    add(camel, String.class, Float.class, BigDecimal::floatValue);
+    for (Class<?> source : Iterables.concat(SOURCES, List.of(String.class))) {
+      add(camel, source, Float.class, BigDecimal::floatValue);
+      add(camel, source, Double.class, BigDecimal::doubleValue);
+      add(camel, source, BigDecimal.class, Function.identity());
+    }
+    keepNulls(camel);
+  }
+
+  /** Camel turns null into 0 for a type such as `long`, before it asks any converter. */
+  private static void keepNulls(CamelContext camel) {
+    TypeConverterRegistry registry = camel.getTypeConverterRegistry();
+    InvocationHandler keepingNulls =
+        (proxy, method, arguments) -> {
+          if (method.getDeclaringClass() == TypeConverter.class
+              && arguments != null
+              && arguments[arguments.length - 1] == null
+              && arguments[0] != boolean.class) {
+            arguments[0] = Primitives.wrap((Class<?>) arguments[0]);
+          }
+          return AopUtils.invokeJoinpointUsingReflection(registry, method, arguments);
+        };
+    Class<?>[] roles = {TypeConverterRegistry.class, TypeConverter.class};
+    camel.setTypeConverterRegistry(
+        (TypeConverterRegistry)
+            Proxy.newProxyInstance(ExactNumbers.class.getClassLoader(), roles, keepingNulls));
   }
 
   private static <T> void add(

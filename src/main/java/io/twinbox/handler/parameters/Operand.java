@@ -1,9 +1,6 @@
 package io.twinbox.handler.parameters;
 
 import io.twinbox.handler.parameters.SqlParameters.Placeholder;
-import java.util.List;
-import java.util.Locale;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -29,24 +26,23 @@ record Operand(int start, int end, Use use) {
   private static final Pattern PASS_THROUGH_FUNCTIONS =
       Pattern.compile("coalesce|nullif|greatest|least|abs|sum|min|max|array(_append|_prepend)?");
 
-  private static final Pattern TOKEN = Pattern.compile("\\w+|::|\\S");
-  private static final Pattern BOUNDARY = Pattern.compile("[,;=<>!]|" + SqlParameters.KEYWORDS);
-
   static Operand of(SqlParameters statement, Placeholder parameter) {
-    StringBuilder code = new StringBuilder(statement.code());
-    statement.all().forEach(p -> code.replace(p.start(), p.end(), "_".repeat(p.end() - p.start())));
-    List<MatchResult> tokens = TOKEN.matcher(code).results().toList();
-    int own = (int) tokens.stream().filter(token -> token.end() <= parameter.start()).count();
+    return of(statement.masked(), parameter);
+  }
+
+  static Operand of(String code, Placeholder parameter) {
+    Tokens tokens = new Tokens(code);
+    int own = tokens.indexAt(parameter.start());
     int first = own;
     int last = own;
     boolean isArgument = false;
-    while (!token(tokens, last + 1).equals("::")) {
-      first = extend(tokens, first, -1, true);
-      last = extend(tokens, last, 1, true);
-      int open = extend(tokens, first, -1, false) - 1;
-      String around = token(tokens, first - 1) + " " + token(tokens, last + 1);
-      String function = token(tokens, open - 1);
-      boolean isName = function.matches("\\w+") && !BOUNDARY.matcher(function).matches();
+    while (!tokens.get(last + 1).equals("::")) {
+      first = tokens.extend(first, -1, true);
+      last = tokens.extend(last, 1, true);
+      int open = tokens.extend(first, -1, false) - 1;
+      String around = tokens.get(first - 1) + " " + tokens.get(last + 1);
+      String function = tokens.get(open - 1);
+      boolean isName = tokens.isName(open - 1);
       isArgument = isName && around.matches("[(\\[,] [,)\\]]");
       if (around.matches("(then|else) (when|else|end)") || around.equals("( )") && !isName) {
         first = open;
@@ -55,15 +51,15 @@ record Operand(int start, int end, Use use) {
       } else {
         break;
       }
-      last = extend(tokens, last, 1, false) + 1;
+      last = tokens.extend(last, 1, false) + 1;
     }
     // Clamp the token indexes, because the SQL may have unbalanced brackets.
-    int start = tokens.get(Math.max(first, 0)).start();
-    int end = tokens.get(Math.min(last, tokens.size() - 1)).end();
+    int start = tokens.all().get(Math.max(first, 0)).start();
+    int end = tokens.all().get(Math.min(last, tokens.all().size() - 1)).end();
     String text = code.substring(start, end).replace("(*)", "");
     boolean isCompared =
-        token(tokens, first - 1).matches("[=<>]|in|between|and")
-            || token(tokens, last + 1).matches("[=<>!]");
+        tokens.get(first - 1).matches("[=<>]|in|between|and")
+            || tokens.get(last + 1).matches("[=<>!]");
     Use use;
     if (text.matches("[(\\s]*_+[)\\s]*")) {
       use = isCompared ? Use.COMPARED : isArgument ? Use.ARGUMENT : Use.OTHER;
@@ -73,26 +69,5 @@ record Operand(int start, int end, Use use) {
       use = text.contains("||") ? Use.JOINED : Use.OTHER;
     }
     return new Operand(start, end, use);
-  }
-
-  /**
-   * Returns the index of the outermost token of the current expression, in the direction {@code
-   * step}. The expression ends at its bracket or, with {@code toBoundary}, at a {@link #BOUNDARY}.
-   */
-  private static int extend(List<MatchResult> tokens, int from, int step, boolean toBoundary) {
-    int depth = 0;
-    for (int i = from; ; i += step) {
-      String next = token(tokens, i + step);
-      int change = next.matches("[(\\[]|case") ? step : next.matches("[)\\]]|end") ? -step : 0;
-      boolean boundary = toBoundary && depth == 0 && change == 0;
-      depth += change;
-      if (next.isEmpty() || depth < 0 || boundary && BOUNDARY.matcher(next).matches()) {
-        return i;
-      }
-    }
-  }
-
-  private static String token(List<MatchResult> tokens, int i) {
-    return i < 0 || i >= tokens.size() ? "" : tokens.get(i).group().toLowerCase(Locale.ROOT);
   }
 }

@@ -81,6 +81,7 @@ public final class ParameterTypes {
   private final ServerErrorMessage untypedError;
   private final Description description;
   private final TableVersions tables;
+  private final Destinations destinations;
   private final List<Map<String, Description>> alternatives = new ArrayList<>();
   private final Map<Integer, Boolean> storedAsInteger = new ConcurrentHashMap<>();
   private final Map<Integer, List<Integer>> linkedParameters = new ConcurrentHashMap<>();
@@ -103,6 +104,7 @@ public final class ParameterTypes {
     untypedError = untyped.error();
     description = complete(database, untyped, CANDIDATES, new HashSet<>());
     tables = TableVersions.read(database, jdbc, null);
+    destinations = new Destinations(statement, this);
   }
 
   /**
@@ -180,18 +182,7 @@ public final class ParameterTypes {
   boolean isStoredAsInteger(Connection database, int i) throws SQLException {
     Boolean known = storedAsInteger.get(i);
     if (known == null) {
-      Operand operand = operands.get(i);
-      String probe =
-          new StringBuilder(statement.sql())
-              .insert(operand.end(), " AS text) AS " + PROBE_TYPE + "))")
-              .insert(operand.start(), "(CAST(CAST(")
-              .toString();
-      ServerErrorMessage error =
-          describe(
-                  database,
-                  SqlParameters.of(probe, statement.mark()).jdbc(p -> 1),
-                  description.declared())
-              .error();
+      ServerErrorMessage error = errorWith(database, statement.sql(), operands.get(i), PROBE_TYPE);
       known =
           error != null
               && isAboutTarget(error)
@@ -199,6 +190,22 @@ public final class ParameterTypes {
       storedAsInteger.put(i, known);
     }
     return known;
+  }
+
+  /** Returns PostgreSQL's error, or null, if an expression of this SQL is cast to another type. */
+  ServerErrorMessage errorWith(Connection database, String sql, Operand operand, String type)
+      throws SQLException {
+    String probe =
+        new StringBuilder(sql)
+            .insert(operand.end(), " AS text) AS " + type + "))")
+            .insert(operand.start(), "(CAST(CAST(")
+            .toString();
+    String probed = SqlParameters.of(probe, statement.mark()).jdbc(p -> 1);
+    return describe(database, probed, description.declared()).error();
+  }
+
+  Destinations destinations() {
+    return destinations;
   }
 
   private boolean isAboutTarget(ServerErrorMessage error) {

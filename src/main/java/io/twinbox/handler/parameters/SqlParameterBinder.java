@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.apache.camel.Exchange;
 import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
@@ -95,7 +96,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     }
   }
 
-  private record Arguments(String sql, List<Object> values) {}
+  private record Arguments(String sql, List<Object> values, IntPredicate isOptional) {}
 
   private Parsed parse(String sql) {
     Parsed known = statements.get(sql);
@@ -133,7 +134,9 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   @Override
   public Iterator<?> createPopulateIterator(
       String sql, String jdbc, int expected, Exchange exchange, Object body) throws SQLException {
-    return List.of(new Arguments(sql, values(sql, jdbc, exchange, body))).iterator();
+    List<ValueSource> sources = parse(sql).sources;
+    IntPredicate isOptional = i -> i < sources.size() && sources.get(i).isOptional(exchange);
+    return List.of(new Arguments(sql, values(sql, jdbc, exchange, body), isOptional)).iterator();
   }
 
   public List<Object> values(String sql, String jdbc, Exchange exchange, Object body)
@@ -164,7 +167,12 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   public void populateStatement(PreparedStatement prepared, Iterator<?> next, int expected)
       throws SQLException {
     Arguments arguments = (Arguments) next.next();
-    bind(prepared, arguments.sql(), arguments.values());
+    bind(prepared, arguments.sql, arguments.values);
+    Parsed statement = parse(arguments.sql);
+    if (!arguments.values.isEmpty() && statement.known.types.error() == null) {
+      new Amounts(statement.parameters, statement.known.types, prepared.getConnection())
+          .check(arguments.values, arguments.isOptional);
+    }
   }
 
   public void bind(PreparedStatement prepared, String sql, List<Object> values)

@@ -114,11 +114,20 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
   }
 
   public String code() {
+    return code(" ");
+  }
+
+  private String code(String inPlaceholders) {
     StringBuilder code = new StringBuilder(new SqlText(sql).code());
     for (Placeholder value : all) {
-      code.replace(value.start(), value.end(), " ".repeat(value.end() - value.start()));
+      code.replace(value.start(), value.end(), inPlaceholders.repeat(value.end() - value.start()));
     }
     return code.toString();
+  }
+
+  /** Returns the code in which each placeholder is one word, made of underscores. */
+  String masked() {
+    return code("_");
   }
 
   boolean isInList(Placeholder value) {

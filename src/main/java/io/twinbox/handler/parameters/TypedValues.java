@@ -370,7 +370,7 @@ record TypedValues(
     return i;
   }
 
-  private static BigDecimal parse(String text) {
+  static BigDecimal parse(String text) {
     try {
       return text.length() > MAX_DIGITS ? null : new BigDecimal(text.strip());
     } catch (NumberFormatException e) {

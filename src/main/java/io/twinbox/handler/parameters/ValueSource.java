@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.component.google.pubsub.GooglePubsubConstants;
@@ -85,6 +86,14 @@ final class ValueSource {
     return value;
   }
 
+  /** Returns whether the route has marked this value with `optional`, here or where it was set. */
+  boolean isOptional(Exchange exchange) {
+    String inner = name.replaceFirst("^\\$\\{(.*)}$", "$1");
+    return Absent.isIntended(name)
+        || Stream.of(inner, "header." + inner, "variable." + inner)
+            .anyMatch(it -> Absent.storedIn(it, name, exchange).reason() == Absent.Reason.OPTIONAL);
+  }
+
   private static void require(Absent absent) {
     if (!absent.isNullInSql()) {
       throw absent.inStatement();
@@ -132,7 +141,9 @@ final class ValueSource {
                   name,
                   body instanceof List
                       ? ". The body is the result of an earlier statement. To keep the payload, add `noop: true` there"
-                      : ""));
+                      : exchange.getVariable("response") == null
+                          ? ""
+                          : ". The body is the event's payload, and the call's response is in ${variable.response}"));
     }
     Object value = SqlHelper.lookupParameter(name, exchange, body);
     if (value == null) {

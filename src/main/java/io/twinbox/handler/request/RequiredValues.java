@@ -3,6 +3,7 @@ package io.twinbox.handler.request;
 import static io.twinbox.handler.template.Absent.Reason.OPTIONAL;
 
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.camel.XPathValues;
 import io.twinbox.handler.template.Absent;
 import io.twinbox.handler.template.Texts;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.SplitDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.SingleInputTypedExpressionDefinition;
+import org.apache.camel.model.language.XPathExpression;
 
 /**
  * Keeps {@link Absent} values out of requests, statements and splits. A header, a variable, a
@@ -47,12 +49,18 @@ public final class RequiredValues {
     if (value == null || value.getLanguage().equals("constant")) {
       return;
     }
-    String source = Steps.asSimple(value).orElse("${…}");
+    String source =
+        Steps.asSimple(value).orElse(target.equals(SPLIT) ? "${…}" : "${%s}".formatted(target));
     Steps.decorate(
         camel,
         value,
-        original ->
-            Texts.wrap(original, exchange -> evaluate(original, value, source, target, exchange)));
+        original -> {
+          Expression read =
+              value instanceof XPathExpression xpath
+                  ? XPathValues.orNull(camel, xpath, original)
+                  : original;
+          return Texts.wrap(original, exchange -> evaluate(read, value, source, target, exchange));
+        });
   }
 
   private static Object evaluate(
@@ -64,6 +72,10 @@ public final class RequiredValues {
     List<Absent> found = new ArrayList<>();
     Object value = Absent.collect(found, source, () -> original.evaluate(exchange, Object.class));
     String language = written.getLanguage();
+    if (value == null && language.equals("xpath") && target.equals(SPLIT)) {
+      throw new IllegalArgumentException(
+          "The split was not run, because its XPath matches nothing. Check its names and namespaces. Only if there may be no match, put the split into a `filter` with the same XPath");
+    }
     if (value == null && NAMES_ONE_VALUE.contains(language)) {
       found = List.of(Absent.storedIn(language + "." + Steps.text(written), source, exchange));
     } else if (!language.equals("simple") && !NAMES_ONE_VALUE.contains(language)) {

@@ -2,6 +2,7 @@ package io.twinbox.handler.request;
 
 import static java.sql.ResultSetMetaData.columnNoNulls;
 
+import io.twinbox.files.SqlText;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.template.Absent;
@@ -19,6 +20,7 @@ import org.apache.camel.NamedNode;
 import org.apache.camel.Processor;
 import org.apache.camel.component.sql.DefaultRowMapperFactory;
 import org.apache.camel.component.sql.RowMapperFactory;
+import org.apache.camel.component.sql.SqlConstants;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.component.sql.SqlOutputType;
 import org.apache.camel.model.ConvertHeaderDefinition;
@@ -96,6 +98,9 @@ public final class StepResults {
       results.add("variable." + variable);
     }
     SqlEndpoint sql = endpoint.startsWith("sql") ? (SqlEndpoint) camel.getEndpoint(uri) : null;
+    if (sql != null && returnsChangedRows(sql)) {
+      watched = new WatchedStep(watched, StepResults::countChangedRows);
+    }
     if (sql != null && sql.getOutputHeader() != null) {
       results.add("header." + sql.getOutputHeader());
     } else if (selectsOne(sql) && variable == null && !sql.isNoop()) {
@@ -112,6 +117,23 @@ public final class StepResults {
               results.forEach(
                   name -> explain(name, selectsOne(sql) ? FOUND_NULL.get() : null, exchange));
         });
+  }
+
+  private static boolean returnsChangedRows(SqlEndpoint sql) {
+    String statements = SqlText.withoutBrackets(new SqlText(sql.getQuery()).code());
+    return !sql.isBatch() && statements.matches("(?is)[^;]*\\bRETURNING\\b.*");
+  }
+
+  /** After RETURNING, Camel would leave the count of an earlier statement in its header. */
+  private static Runnable countChangedRows(Exchange exchange) {
+    FOUND_NULL.remove();
+    exchange.getMessage().removeHeader(SqlConstants.SQL_ROW_COUNT);
+    return () -> {
+      Object rows = exchange.getMessage().getHeader(SqlConstants.SQL_ROW_COUNT);
+      exchange
+          .getMessage()
+          .setHeader(SqlConstants.SQL_UPDATE_COUNT, FOUND_NULL.get() == null ? rows : (Object) 1);
+    };
   }
 
   private static boolean selectsOne(SqlEndpoint sql) {

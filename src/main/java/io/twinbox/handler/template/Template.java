@@ -14,7 +14,6 @@ import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.TypeConverter;
-import org.apache.camel.language.simple.SimpleExpressionParser;
 import org.apache.camel.language.simple.ast.LiteralNode;
 import org.apache.camel.language.simple.ast.OtherExpression;
 import org.apache.camel.language.simple.ast.SimpleNode;
@@ -199,13 +198,13 @@ public final class Template extends ExpressionAdapter {
         texts.find(value), () -> new Value(Objects.toString(text, ""), object, node.source));
   }
 
-  private static final class Parser extends SimpleExpressionParser {
+  private static final class Parser extends ExpressionParser {
 
     private final List<Node> parts = new ArrayList<>();
     private final Expression initBlock;
 
     Parser(CamelContext camel, String text) {
-      super(camel, text, true, new SimpleFunctions(camel));
+      super(camel, text);
       initBlock = parseExpression();
       initBlock.init(camel);
     }

@@ -215,7 +215,8 @@ class TemplateTest extends CallRouteFixture {
       String step, String text, String mistake, @TempDir Path folder)
       throws IOException, SQLException {
     Path file = Files.writeString(folder.resolve("mail.html"), text.replace(';', '\n'), ISO_8859_1);
-    Files.writeString(folder.resolve("topic.properties"), "topic.name=orders\nsubscription.name=abc");
+    Files.writeString(
+        folder.resolve("topic.properties"), "topic.name=orders\nsubscription.name=abc");
     Files.writeString(
         folder.resolve("handle.camel.yaml"),
         "- from:\n    uri: direct:handle\n    steps:\n      - "

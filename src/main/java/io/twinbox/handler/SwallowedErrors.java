@@ -1,0 +1,116 @@
+package io.twinbox.handler;
+
+import io.twinbox.config.Secrets;
+import io.twinbox.database.SqlResources;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.SqlText;
+import java.sql.Connection;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/**
+ * Finds PL/pgSQL that writes, and then catches every error. After a deadlock or a conflict, its
+ * writes are rolled back, but the message is committed as applied.
+ */
+public final class SwallowedErrors {
+  private static final String REACHED = SqlResources.read("sql/consume/reached-functions.sql");
+
+  private static final Pattern BLOCK =
+      Pattern.compile(
+          "(?i)\\b(BEGIN|CASE|RAISE\\s+EXCEPTION|EXCEPTION|END(\\s+(IF|LOOP|CASE))?)\\b");
+
+  private static final Pattern WRITE =
+      Pattern.compile("(?i)\\b((INSERT|MERGE)\\s+INTO|UPDATE|DELETE\\s+FROM)\\b");
+
+  private static final Pattern CATCHES_ALL =
+      Pattern.compile(
+          "(?is)\\bOTHERS\\b(?!.*\\bRAISE\\b(?!\\s+(DEBUG|LOG|INFO|NOTICE|WARNING)\\b))");
+
+  private static final Pattern PASSES_CONFLICTS_ON =
+      Pattern.compile("(?is)\\btransaction_rollback\\b[^;]*\\bTHEN\\s+RAISE\\s*;");
+
+  private record Function(String name, SqlText source) {}
+
+  private SwallowedErrors() {}
+
+  /** Returns no mistakes if the consumer has turned the check of its statements off. */
+  public static List<Finding> find(ConsumerFolder folder, Connection database) {
+    return Secrets.of(folder.camel())
+            .asEnvironment()
+            .getProperty("twinbox.consume.check-statements", Boolean.class, true)
+        ? folder.statements().stream().flatMap(it -> find(it, database).stream()).toList()
+        : List.of();
+  }
+
+  static List<Finding> find(Statement statement, Connection database) {
+    // The body of DO is a string, whose quotes would hide it.
+    String sql =
+        statement.text().uncommented().replaceAll("(?is)\\bDO\\s+(\\$\\w*\\$)(.*?)\\1", "$2");
+    List<Function> reached =
+        new JdbcTemplate(new SingleConnectionDataSource(database, true))
+            .query(
+                REACHED,
+                (row, n) -> new Function(row.getString(1), new SqlText(row.getString(2))),
+                sql);
+    return reached.stream()
+        .filter(
+            function ->
+                swallowed(function.source).stream().anyMatch(block -> writes(block, reached)))
+        .map(
+            function ->
+                statement.at(
+                    0,
+                    "%s writes, and then catches every error with WHEN OTHERS. After a deadlock or a conflict, the message would count as applied without that write"
+                        .formatted(
+                            function.name.isEmpty()
+                                ? "this statement"
+                                : "the function " + function.name),
+                    "Catch only the errors that you expect, or put `WHEN transaction_rollback THEN RAISE;` first, and migrate the database."))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the code of each block whose errors are all caught, and not raised again. */
+  private static List<String> swallowed(SqlText source) {
+    List<String> blocks = new ArrayList<>();
+    Deque<MatchResult> open = new ArrayDeque<>();
+    for (MatchResult word : BLOCK.matcher(source.code()).results().toList()) {
+      if (word.group().matches("(?i)BEGIN|CASE|EXCEPTION")) {
+        open.push(word);
+      } else if (word.group().matches("(?i)END(\\s+CASE)?") && !open.isEmpty()) {
+        MatchResult last = open.pop();
+        if (last.group().equalsIgnoreCase("EXCEPTION") && !open.isEmpty()) {
+          int begin = open.pop().end();
+          String handlers = source.code().substring(last.end(), word.start());
+          if (CATCHES_ALL.matcher(handlers).find()
+              && !PASSES_CONFLICTS_ON.matcher(handlers).find()) {
+            blocks.add(source.uncommented().substring(begin, last.start()));
+          }
+        }
+      }
+    }
+    return blocks;
+  }
+
+  private static boolean writes(String code, List<Function> functions) {
+    Map<Boolean, List<Function>> isCalled =
+        functions.stream()
+            .filter(it -> !it.name.isEmpty())
+            .collect(
+                Collectors.partitioningBy(
+                    it ->
+                        code.matches(
+                            "(?is).*\\b%s\"?\\s*\\(.*".formatted(Pattern.quote(it.name)))));
+    return WRITE.matcher(code).find()
+        || isCalled.get(true).stream()
+            .anyMatch(it -> writes(it.source.uncommented(), isCalled.get(false)));
+  }
+}

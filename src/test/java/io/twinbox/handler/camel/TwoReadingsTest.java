@@ -1,0 +1,111 @@
+package io.twinbox.handler.camel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.errors.Causes;
+import io.twinbox.testing.Handlers;
+import io.twinbox.testing.TwinboxTest;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.camel.Exchange;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.mock.env.MockEnvironment;
+
+/**
+ * Tests that an expression fails where it could be meant in two ways that have different results.
+ */
+class TwoReadingsTest {
+  @AutoClose
+  private static final Handlers HANDLERS =
+      new Handlers(new MockEnvironment(), TwinboxTest.dataSource(TwinboxTest.createDatabase()));
+
+  private static final Map<String, Object> PAYLOAD =
+      Map.of("rate", 0, "std", 19, "paid", false, "plan", "7", "sum", "1.10", "answer", "yes");
+
+  private static final String XML = "<doc xmlns:b='urn:new'><b:entry>5</b:entry><empty/></doc>";
+
+  @TempDir Path dir;
+
+  private String result(Object body, String steps) {
+    HANDLERS.load(dir, steps.replace(" THEN ", "\n- ").replaceFirst("^", "- "));
+    Exchange result = HANDLERS.run(body, Map.of());
+    return result.isFailed()
+        ? Causes.describe(result.getException())
+        : "=" + result.getMessage().getBody(String.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ${body[rate]} ?: 19                       ; To keep it, write ${iif(${body[rate]} != null,${body[rate]},19)}
+          ${body[rate]} ?: ${body[std]}             ; would replace 0
+          ${body[paid]} ?: true                     ; would replace false
+          ${iif(${body[rate]} != null,${body[rate]},19)}                        ; =0
+          ${iif(${body[rate]} != null && ${body[rate]} != 0,${body[rate]},19)}  ; =19
+          ${body[rate]} ?: 0.0                      ; =0.0
+          ${body[paid]} ?: false                    ; =false
+          ${body[none]} ?: 19                       ; =19
+          ${long:body[none]} ?: 19                  ; =19
+          ${body[std]} ?: 7                         ; =19
+          ${iif(${body[plan]} == '007',a,b)}        ; put a sign before both
+          ${iif(${body[sum]} != '1.1',a,b)}         ; put a sign before both
+          ${iif(${body[plan]} =~ '007',a,b)}        ; put a sign before both
+          ${iif('#${body[plan]}' == '#007',a,b)}    ; =b
+          ${iif('#${body[plan]}' == '#7',a,b)}      ; =a
+          ${iif(${body[plan]} == 007,a,b)}          ; =a
+          ${iif(${body[plan]} == '7',a,b)}          ; =a
+          ${iif(${body[plan]} < '10',a,b)}          ; =a
+          ${iif(${body[answer]} == false,a,b)}      ; Write != true
+          ${iif(${long:header.none} == 0,a,b)}      ; could be meant to count as
+          ${iif(${long:header.none} > 0,a,b)}       ; =b
+          """)
+  void aDefaultOrAComparisonFailsOnlyIfItsReadingsDiffer(String expression, String expected) {
+    assertThat(result(PAYLOAD, "setBody: {simple: \"%s\"}".formatted(expression)))
+        .contains(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          filter: {simple: "${body[plan]} in '007,008'", steps: [log: a]}               ; put a sign before both
+          filter: {simple: "${body[plan]} in '007,7'", steps: [setBody: {constant: a}]} ; =a
+          filter: {simple: "${body[rate]} ?: 19 > 7", steps: [log: a]}                  ; would replace 0
+          filter: {simple: "${convertTo(${body[sum]},java.math.BigDecimal)} == '1.1'", steps: [setBody: {constant: a}]} ; =a
+          """)
+  void conditionsFollowTheSameRules(String step, String expected) {
+    assertThat(result(PAYLOAD, step)).contains(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          split: {xpath: {expression: '//b:entry', namespace: [{key: b, value: 'urn:old'}]}, steps: [log: a]} ; matches nothing
+          split: {xpath: {expression: '//b:entry', namespace: [{key: b, value: 'urn:new'}]}, steps: [log: a]} ; =<doc
+          filter: {xpath: //none, steps: [split: {xpath: //none, steps: [log: a]}]}             ; =<doc
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN SELECT     ; ${optional(${header.a})}
+          setHeader: {name: a, xpath: {expression: //none, resultType: Double}} THEN SELECT     ; ${optional(${header.a})}
+          setHeader: {name: a, xpath: //none/text()} THEN SELECT                                ; ${optional(${header.a})}
+          setHeader: {name: a, xpath: {expression: //empty, resultType: String}} THEN SELECT    ; =[]
+          setHeader: {name: a, xpath: {expression: 'string(//none)', resultQName: STRING}} THEN SELECT ; =[]
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a} == ''", steps: [log: a]} ; string()
+          setHeader: {name: a, xpath: {expression: '/doc/*[1]', resultType: java.math.BigDecimal}} THEN SELECT ; =[5.0]
+          setHeader: {name: a, xpath: {expression: //empty, resultType: Double}} THEN SELECT    ; not a number
+          """)
+  void anXPathWithoutAMatchIsMissing(String steps, String expected) {
+    String select = "to: \"sql:SELECT format('[%s]', :#a)?outputType=SelectOne\"";
+
+    assertThat(result(XML, steps.replace("SELECT", select))).contains(expected);
+  }
+}
