@@ -66,7 +66,11 @@ public final class ExactNumbers {
         new SimpleTypeConverter(
             false,
             (type, exchange, value) -> {
-              BigDecimal number = new BigDecimal(value.toString().strip());
+              String text = value.toString().strip();
+              if (text.length() > SimpleComparison.MAX_DIGITS) {
+                throw new ArithmeticException("The number is too long");
+              }
+              BigDecimal number = new BigDecimal(text);
               T result = conversion.apply(number);
               if (new BigDecimal(result.toString()).compareTo(number) != 0) {
                 throw new ArithmeticException("The number would change");

@@ -24,7 +24,7 @@ import org.apache.camel.support.builder.PredicateBuilder;
 /** A comparison in a condition. It is exact for decimals, and fails if it has two readings. */
 final class SimpleComparison extends BinaryExpression {
   /** Limits a number's length, as the JSON parser does, because parsing takes quadratic time. */
-  private static final int MAX_DIGITS = 1_000;
+  static final int MAX_DIGITS = 1_000;
 
   private static final Pattern TOO_MANY_DIGITS =
       Pattern.compile("[+-]?[\\p{Nd}.]{%d}".formatted(MAX_DIGITS + 1));
@@ -46,47 +46,32 @@ final class SimpleComparison extends BinaryExpression {
 
   @Override
   public Expression createExpression(CamelContext camel, String condition) {
-    return switch (getOperator()) {
-      case EQ,
-          NOT_EQ,
-          EQ_IGNORE,
-          NOT_EQ_IGNORE,
-          GT,
-          GTE,
-          LT,
-          LTE,
-          IN,
-          NOT_IN,
-          RANGE,
-          NOT_RANGE,
-          CONTAINS,
-          NOT_CONTAINS -> {
-        Expression left = getLeft().createExpression(camel, condition);
-        Matcher path = FIELD.matcher(getLeft().toString());
-        String field = path.matches() ? path.group(1) : null;
-        Expression right = rightOperand(camel, condition);
-        yield new ExpressionAdapter() {
-          @Override
-          public Object evaluate(Exchange exchange) {
-            Object first =
-                field != null && exchange.getMessage().getBody() instanceof Map<?, ?> fields
-                    ? fields.get(field)
-                    : left.evaluate(exchange, Object.class);
-            Object second = right.evaluate(exchange, Object.class);
-            boolean result = isSatisfied(exchange, first, getOperator(), second);
-            if (first == null) {
-              requireOneReadingOfNull(exchange, second, result);
-            }
-            return result;
-          }
-
-          @Override
-          public String toString() {
-            return SimpleComparison.this.toString();
-          }
-        };
+    if (!getOperator().name().matches("(NOT_)?(EQ|EQ_IGNORE|IN|RANGE|CONTAINS)|[GL]TE?")) {
+      return super.createExpression(camel, condition);
+    }
+    Expression left = getLeft().createExpression(camel, condition);
+    Matcher path = FIELD.matcher(getLeft().toString());
+    String field = path.matches() ? path.group(1) : null;
+    Expression right = rightOperand(camel, condition);
+    return new ExpressionAdapter() {
+      @Override
+      public Object evaluate(Exchange exchange) {
+        Object first =
+            field != null && exchange.getMessage().getBody() instanceof Map<?, ?> fields
+                ? fields.get(field)
+                : left.evaluate(exchange, Object.class);
+        Object second = right.evaluate(exchange, Object.class);
+        boolean result = isSatisfied(exchange, first, getOperator(), second);
+        if (first == null) {
+          requireOneReadingOfNull(exchange, second, result);
+        }
+        return result;
       }
-      default -> super.createExpression(camel, condition);
+
+      @Override
+      public String toString() {
+        return SimpleComparison.this.toString();
+      }
     };
   }
 
@@ -209,10 +194,9 @@ final class SimpleComparison extends BinaryExpression {
   }
 
   private static void requireOneReading(Object value, Object other) {
-    if (!(value instanceof String text) || text.equals(other)) {
-      return;
-    }
-    if (other instanceof String second
+    if (value instanceof String text
+        && other instanceof String second
+        && !text.equals(second)
         && PLAIN_NUMBER.matcher(text).matches()
         && PLAIN_NUMBER.matcher(second).matches()
         && number(text).compareTo(number(second)) == 0) {

@@ -1,6 +1,8 @@
 package io.twinbox.handler.check;
 
+import io.twinbox.files.SqlText;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -81,7 +83,16 @@ public final class TableReads {
 
   /** Returns whether a part of a statement reads a table, other than one that it changes. */
   public static boolean readsTable(String part, String statement) {
-    Set<String> ownNames = names(WITH_QUERY, statement);
+    Set<String> ownNames = new HashSet<>();
+    for (MatchResult query : withQueries(statement)) {
+      // A query may be named like the table that it reads.
+      String body =
+          statement.substring(query.end(), SqlText.closingBracket(statement, query.end()));
+      if (!body.matches(
+          "(?is).*\\b(FROM|JOIN)\\s+%s(?!\\w).*".formatted(Pattern.quote(query.group(1))))) {
+        ownNames.add(query.group(1).toLowerCase(Locale.ROOT));
+      }
+    }
     List<String> levels = new ArrayList<>();
     String rest = part;
     while (INNERMOST.matcher(rest).find()) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.postgresql.util.ServerErrorMessage;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -87,7 +88,13 @@ final class Destinations {
     if (operand.use() == Use.SCALED) {
       return Optional.empty();
     }
-    ServerErrorMessage error = types.errorWith(database, statement.sql(), operand, ADDABLE);
+    List<Operand> cast = List.of(operand);
+    ServerErrorMessage error = types.errorWith(database, statement.sql(), cast, ADDABLE);
+    if (error != null && "select_common_type".equals(error.getRoutine())) {
+      // The rows of a UNION or of VALUES need one type, as do both sides of a double entry.
+      cast = sameValues(i).mapToObj(this::operand).distinct().toList();
+      error = types.errorWith(database, statement.sql(), cast, ADDABLE);
+    }
     if (error != null && error.getMessage().endsWith(" - " + ADDABLE)) {
       // This type cannot be subtracted from a number, so let the statement add it.
       StringBuilder adding = new StringBuilder(statement.sql());
@@ -95,7 +102,7 @@ final class Destinations {
           .matcher(code)
           .results()
           .forEach(it -> adding.setCharAt(it.start(), '+'));
-      error = types.errorWith(database, adding.toString(), operand, ADDABLE);
+      error = types.errorWith(database, adding.toString(), cast, ADDABLE);
     }
     return column(database, i, error).map(Column::type);
   }
@@ -108,14 +115,18 @@ final class Destinations {
     return calculated.get(i);
   }
 
+  private IntStream sameValues(int i) {
+    String name = statement.all().get(i).name();
+    return IntStream.range(0, statement.all().size())
+        .filter(j -> j == i || (name != null && name.equals(statement.all().get(j).name())));
+  }
+
   /** Returns whether the statement has `IS NULL` or the like for the same value. */
   private boolean isTested(int i) {
-    String name = statement.all().get(i).name();
-    return statement.all().stream()
-        .filter(other -> name != null && name.equals(other.name()))
+    return sameValues(i)
         .anyMatch(
-            other ->
-                code.substring(other.end())
+            j ->
+                code.substring(statement.all().get(j).end())
                     .matches("(?is)(::\\w+|\\s+AS[\\w\\s]+(\\([^()]*\\))?\\))?\\s+IS\\b.*"));
   }
 
@@ -125,7 +136,8 @@ final class Destinations {
     if (direct != Calculation.PASSED) {
       return direct == Calculation.CALCULATED;
     }
-    ServerErrorMessage error = types.errorWith(database, statement.sql(), operand(i), INERT);
+    ServerErrorMessage error =
+        types.errorWith(database, statement.sql(), List.of(operand(i)), INERT);
     if (error != null && NO_OPERATOR.matcher(error.getMessage()).find()) {
       return true;
     }

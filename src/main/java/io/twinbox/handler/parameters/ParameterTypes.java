@@ -1,5 +1,6 @@
 package io.twinbox.handler.parameters;
 
+import com.google.common.collect.Lists;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.parameters.Operand.Use;
@@ -182,7 +183,8 @@ public final class ParameterTypes {
   boolean isStoredAsInteger(Connection database, int i) throws SQLException {
     Boolean known = storedAsInteger.get(i);
     if (known == null) {
-      ServerErrorMessage error = errorWith(database, statement.sql(), operands.get(i), PROBE_TYPE);
+      ServerErrorMessage error =
+          errorWith(database, statement.sql(), List.of(operands.get(i)), PROBE_TYPE);
       known =
           error != null
               && isAboutTarget(error)
@@ -192,15 +194,16 @@ public final class ParameterTypes {
     return known;
   }
 
-  /** Returns PostgreSQL's error, or null, if an expression of this SQL is cast to another type. */
-  ServerErrorMessage errorWith(Connection database, String sql, Operand operand, String type)
+  /** Returns PostgreSQL's error, or null, if these expressions are cast to another type. */
+  ServerErrorMessage errorWith(Connection database, String sql, List<Operand> cast, String type)
       throws SQLException {
-    String probe =
-        new StringBuilder(sql)
-            .insert(operand.end(), " AS text) AS " + type + "))")
-            .insert(operand.start(), "(CAST(CAST(")
-            .toString();
-    String probed = SqlParameters.of(probe, statement.mark()).jdbc(p -> 1);
+    StringBuilder probe = new StringBuilder(sql);
+    for (Operand operand : Lists.reverse(cast)) {
+      probe
+          .insert(operand.end(), " AS text) AS " + type + "))")
+          .insert(operand.start(), "(CAST(CAST(");
+    }
+    String probed = SqlParameters.of(probe.toString(), statement.mark()).jdbc(p -> 1);
     return describe(database, probed, description.declared()).error();
   }
 

@@ -8,6 +8,7 @@ import org.apache.camel.language.simple.ast.OtherExpression;
 import org.apache.camel.language.simple.ast.SimpleNode;
 import org.apache.camel.language.simple.types.SimpleToken;
 import org.apache.camel.support.ExpressionAdapter;
+import org.apache.camel.util.ObjectHelper;
 
 /** Camel's operator {@code ?:}, which fails where it would replace 0 or false by another value. */
 public final class DefaultOperator extends OtherExpression {
@@ -31,11 +32,14 @@ public final class DefaultOperator extends OtherExpression {
     return new ExpressionAdapter() {
       @Override
       public Object evaluate(Exchange exchange) {
-        Object result = withDefault.evaluate(exchange, Object.class);
         Object value = left.evaluate(exchange, Object.class);
-        String kept = value instanceof Boolean ? "(?i)false" : "-?0+(\\.0*)?";
-        if ((Boolean.FALSE.equals(value) || Integer.valueOf(0).equals(value))
-            && !String.valueOf(result).matches(kept)) {
+        boolean isZeroOrFalse = Boolean.FALSE.equals(value) || Integer.valueOf(0).equals(value);
+        if (!isZeroOrFalse && ObjectHelper.isNotEmpty(value)) {
+          return value;
+        }
+        Object result = withDefault.evaluate(exchange, Object.class);
+        String same = value instanceof Boolean ? "(?i)false" : "-?0+(\\.0*)?";
+        if (isZeroOrFalse && !String.valueOf(result).matches(same)) {
           throw new IllegalArgumentException(
               "`?:` would replace %3$s in %1$s by the default. To keep it, write ${iif(%1$s != null,%1$s,%2$s)}. To replace it, write ${iif(%1$s != null && %1$s != %3$s,%1$s,%2$s)}"
                   .formatted(getLeft(), getRight(), value));

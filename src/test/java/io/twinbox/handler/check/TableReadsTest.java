@@ -23,6 +23,7 @@ class TableReadsTest {
         "INSERT INTO line SELECT l.* FROM jsonb_to_recordset(:#lines) AS l (sku text), price AS p",
         "INSERT INTO line SELECT * FROM (unnest(:#skus) AS sku JOIN price USING (sku))",
         "WITH old AS (TABLE account) UPDATE account SET balance = old.balance FROM old",
+        "WITH price AS (SELECT * FROM price) INSERT INTO line SELECT * FROM price",
         "DELETE FROM cart USING paid WHERE cart.id = paid.id",
         "MERGE INTO account USING fee ON true WHEN MATCHED THEN DELETE",
         "MERGE INTO a USING (SELECT 1 AS id) AS s ON a.id = s.id WHEN NOT MATCHED THEN INSERT VALUES (1)",

@@ -72,6 +72,7 @@ class AmountsTest {
         "INSERT INTO t (id, \"Net Sum\") VALUES (2, -:#a)",
         "INSERT INTO t (id, list) VALUES (2, ARRAY[CAST(:#a AS numeric)])",
         "INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET n = t.n + :#a",
+        "INSERT INTO t (id, n) SELECT 2, -CAST(:#a AS numeric) UNION ALL SELECT 3, CAST(:#a AS numeric)",
         "UPDATE t SET n = n + :#a",
         "UPDATE t SET m = m - :#a",
         "UPDATE t SET n = n + coalesce(:#a, 0)",
