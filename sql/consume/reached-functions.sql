@@ -10,10 +10,10 @@ WITH RECURSIVE reached (name, source) AS (
     FROM regexp_matches(source, '(\w+)"?\s*\(', 'g') AS called
     JOIN pg_proc AS p ON proname IN (called[1], lower(called[1]))
     UNION
-    SELECT tgfoid, pg_table_is_visible(tgrelid), relnamespace
+    SELECT tgfoid, pg_table_is_visible(c.oid), relnamespace
     FROM regexp_matches(source, '\m(?:INTO|UPDATE|DELETE\s+FROM)\s+(?:ONLY\s+)?(?:"?\w+"?\.)?"?(\w+)', 'gi') AS changed
     JOIN pg_class AS c ON relname IN (changed[1], lower(changed[1]))
-    JOIN pg_trigger ON tgrelid = c.oid AND tgenabled <> 'D'
+    JOIN pg_trigger ON tgrelid IN (SELECT c.oid UNION SELECT relid FROM pg_partition_tree(c.oid)) AND tgenabled <> 'D'
   ) AS next
   JOIN pg_proc USING (oid)
   JOIN pg_language ON pg_language.oid = prolang AND lanname IN ('plpgsql', 'sql')

@@ -29,7 +29,7 @@ class HandlerIsolation {
   void loaded(ConsumerFolder folder) {
     isSerializable = !TopicSettings.isSet(settings, SETTING) && folder.readsWithoutLock();
     if (isSerializable) {
-      LoggerFactory.getLogger("io.twinbox.startup")
+      LoggerFactory.getLogger("io.twinbox.consume")
           .info(
               "The handler of {} reads a table without a lock, so it runs at the isolation level SERIALIZABLE (docs/handlers.md#concurrent-messages).",
               settings.getProperty("twinbox.consumer"));

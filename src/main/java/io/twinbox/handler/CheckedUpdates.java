@@ -55,13 +55,11 @@ final class CheckedUpdates extends SqlComponent {
 
   /** Makes the step fail if one of its writes changes no row. The endpoint must have its SQL. */
   void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> mistakes) {
-    List<String> statements =
-        Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
-            .filter(statement -> !statement.isBlank())
-            .toList();
-    List<String> unread = unreadWrites(new SqlText(sql.getQuery()).code());
+    String code = new SqlText(sql.getQuery()).code();
+    List<String> statements = Stream.of(code.split(";")).filter(it -> !it.isBlank()).toList();
+    List<String> unread = unreadWrites(code);
     boolean hasSeveral =
-        statements.stream().filter(it -> WRITE.matcher(it).lookingAt()).count() + unread.size() > 1;
+        statements.stream().filter(it -> checkedWrite(it) != null).count() + unread.size() > 1;
     if (sql.getEndpointUri().contains(OPTION + "=true")) {
       if (hasSeveral) {
         mistakes.add(
@@ -83,7 +81,7 @@ final class CheckedUpdates extends SqlComponent {
     }
     // The option covers a whole step, so it must not be advised for one of several writes.
     String remedy = hasSeveral ? SPLIT_STEP : ADD_OPTION;
-    List<String> writes = statements.stream().map(CheckedUpdates::checkedWrite).toList();
+    List<String> writes = statements.stream().map(CheckedUpdates::writeOrItsResult).toList();
     if (writes.stream().allMatch(Objects::isNull)) {
       return;
     }
@@ -116,16 +114,13 @@ final class CheckedUpdates extends SqlComponent {
   /** Returns the names of the writes in WITH that may find no row, without anything noticing. */
   private static List<String> unreadWrites(String code) {
     List<String> names = new ArrayList<>();
-    for (MatchResult query : TableReads.withQueries(code)) {
-      String body = code.substring(query.end(), SqlText.closingBracket(code, query.end()));
-      String write = checkedWrite(SqlText.withoutBrackets(body));
+    for (MatchResult query : writesInWith(code).toList()) {
+      String body = body(query, code);
       String read =
           "(?is).*(\\b(FROM|JOIN|USING|TABLE)\\s|,)\\s*%s(?![\\w.]|\\s*\\(|\\s+AS\\s*\\().*"
               .formatted(Pattern.quote(query.group(1)));
-      if (write != null
-          && (!write.equals("INSERT") || TableReads.readsTable(body, code))
-          && !(body.matches("(?is).*\\bRETURNING\\b.*")
-              && code.substring(query.end() + body.length()).matches(read))) {
+      if (!(body.matches("(?is).*\\bRETURNING\\b.*")
+          && code.substring(query.end() + body.length()).matches(read))) {
         names.add(query.group(1));
       }
     }
@@ -134,8 +129,35 @@ final class CheckedUpdates extends SqlComponent {
 
   /** Returns the statement's keyword, such as UPDATE, if it has to change a row. Otherwise null. */
   private static String checkedWrite(String statement) {
-    Matcher write = WRITE.matcher(statement);
+    Matcher write = WRITE.matcher(SqlText.withoutBrackets(statement));
     return write.lookingAt() ? write.group(1).toUpperCase(Locale.ROOT) : null;
+  }
+
+  /** A SELECT without a condition stands for the writes in its WITH clause. */
+  private static String writeOrItsResult(String statement) {
+    if (SqlText.withoutBrackets(statement)
+        .matches("(?is).*\\b(INSERT|UPDATE|DELETE|MERGE|WHERE|HAVING|JOIN)\\b.*")) {
+      return checkedWrite(statement);
+    }
+    return writesInWith(statement)
+        .map(query -> checkedWrite(body(query, statement)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the queries in WITH that write, and that may find no row in a table. */
+  private static Stream<MatchResult> writesInWith(String code) {
+    return TableReads.withQueries(code).stream()
+        .filter(
+            query -> {
+              String write = checkedWrite(body(query, code));
+              return write != null
+                  && (!write.equals("INSERT") || TableReads.readsTable(body(query, code), code));
+            });
+  }
+
+  private static String body(MatchResult query, String code) {
+    return code.substring(query.end(), SqlText.closingBracket(code, query.end()));
   }
 
   private static PreparedStatement watched(

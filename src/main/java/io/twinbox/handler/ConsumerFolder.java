@@ -101,13 +101,6 @@ public final class ConsumerFolder {
     return parts.containsKey(RouteFile.CALL) ? parts.get(RouteFile.CALL).routes() : List.of();
   }
 
-  private RouteDefinition handlerDefinition() {
-    return parts.get(RouteFile.HANDLE).routes().stream()
-        .filter(route -> Steps.entry(route, camel).equals(RouteFile.HANDLE.entry))
-        .findFirst()
-        .orElseThrow();
-  }
-
   public List<Statement> statements() {
     return statements;
   }
@@ -246,7 +239,8 @@ public final class ConsumerFolder {
     if (mistakes.isEmpty() && parts.containsKey(RouteFile.CALL)) {
       mistakes.addAll(
           CamelErrors.withoutSecrets(
-              camel, CallCheck.find(camel, handlerDefinition(), callDefinitions())));
+              camel,
+              CallCheck.find(camel, parts.get(RouteFile.HANDLE).routes(), callDefinitions())));
     }
     throwIfAny(mistakes);
     return warnings;

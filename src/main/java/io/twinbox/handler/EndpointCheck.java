@@ -231,7 +231,7 @@ record EndpointCheck(
     if (component.equals("sql-stored")) {
       return Finding.at(
           step,
-          "`sql-stored` is not supported, because its parameters would escape the checks for missing and rounded values",
+          "`sql-stored` is not supported, because its parameters would not be checked for missing values and wrong types",
           "Write `CALL name(:#value)` in a `sql` step, or `SELECT name(:#value)` for a function.");
     }
     if (camel.getComponent(component, true, false) == null) {

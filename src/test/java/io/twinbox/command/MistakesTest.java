@@ -115,6 +115,8 @@ class MistakesTest extends CommandTestBase {
           true  | choice: {when: [{simple: "${body[test]}", steps: [stop: {}]}]}, BOOK
           true  | setHeader: {name: a, simple: "${body[a]}"}, filter: {simple: "${header.a}", steps: [BOOK]}
           true  | choice: {when: [{simple: "${body[real]}", steps: [BOOK]}], otherwise: {steps: [log: a]}}
+          true  | to: 'micrometer:counter:a', to: 'sql:SELECT 1 FROM effect?outputHeader=a', filter: {simple: "${body[a]}", steps: [BOOK]}
+          true  | to: 'direct:more'
           false | choice: {when: [{simple: "${body[test]}", steps: [log: a test]}]}, BOOK
           false | filter: {simple: "${body[extra]}", steps: [BOOK]}, BOOK
           false | choice: {when: [{simple: "${body[a]}", steps: [BOOK]}], otherwise: {steps: [BOOK]}}
@@ -123,6 +125,9 @@ class MistakesTest extends CommandTestBase {
   void aCallForEveryEventIsRefusedIfItsHandlerBooksOnlySome(boolean isRefused, String handler)
       throws IOException {
     route("handle", handler.replace("BOOK", "to: 'sql:SELECT 1'"));
+    if (handler.contains("direct:more")) {
+      route("more", "filter: {simple: '${body[a]}', steps: [to: 'sql:SELECT 1']}");
+    }
     route("call", "to: '{{provider.url}}'");
     if (isRefused) {
       assertRefused("consume", "Begin the call with the same condition");
@@ -143,6 +148,8 @@ class MistakesTest extends CommandTestBase {
           1 | validate: {simple: "${header.type} != null && ${body[real]} != null"}, CALL
           0 | filter: {simple: "${header.type} == 'placed' && ${body[real]}", steps: [CALL]}
           0 | validate: {header: type}, setVariable: {name: v, simple: "${body[real]}"}, filter: {variable: v, steps: [CALL]}
+          1 | filter: {simple: "${header.type} == 'placed' && ${body[real]}", steps: [log: a]}, CALL
+          0 | filter: {simple: "${header.type} != 'placed'", steps: [stop: {}]}, validate: {simple: "${body[real]}"}, CALL
           0 | to: '{{provider.url}}?httpMethod=GET'
           0 | setHeader: {name: CamelHttpMethod, constant: GET}, CALL
           """)

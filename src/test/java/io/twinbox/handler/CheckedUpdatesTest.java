@@ -52,6 +52,8 @@ class CheckedUpdatesTest {
           false | batch=true            | UPDATE t SET n = :#id
           true  | noop=true             | SELECT ';'; UPDATE t SET n = 1 WHERE id = 2
           false | noop=true             | DELETE FROM t WHERE id = 2; UPDATE t SET n = 1; UPDATE t SET n = 2 RETURNING n
+          true  | noop=true             | WITH a AS (UPDATE t SET n = 1 RETURNING n), b AS (UPDATE t SET n = 1 WHERE id = 2 RETURNING n) SELECT * FROM a, b
+          false | noop=true             | WITH a AS (UPDATE t SET n = 1 RETURNING n) SELECT * FROM a WHERE n > 5
           false | noop=true             | WITH a AS (DELETE FROM t WHERE id = 2) SELECT n FROM t WHERE id = 2 FOR UPDATE
           """)
   void anUpdateThatChangesNoRowFailsUnlessAllowNoRowsIsSet(
@@ -129,21 +131,26 @@ class CheckedUpdatesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "2, SelectList, 0",
-    "2, SelectOne, 0",
-    "1, SelectOne, 1",
-    "1, SelectList&noop=true, 1"
-  })
-  void theUpdateCountAfterReturningIsThatOfItsOwnStatement(
-      int id, String options, int count, @TempDir Path dir) {
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          0 | 2 RETURNING n?allowNoRows=true'
+          0 | 2 RETURNING n?allowNoRows=true&outputType=SelectOne'
+          1 | 1 RETURNING n?outputType=SelectOne'
+          1 | 1 RETURNING n?noop=true'
+          0 | 2 RETURNING n?allowNoRows=true', variableReceive: a
+          1 | 1', variableReceive: a
+          """)
+  void theUpdateCountIsThatOfItsOwnStatement(int count, String rest, @TempDir Path dir) {
     handlers.load(
         dir,
         """
         - to: sql:INSERT INTO t VALUES (3, 0), (4, 0)
-        - to: sql:UPDATE t SET n = NULL WHERE id = %d RETURNING n?allowNoRows=true&outputType=%s
+        - to: {uri: 'sql:UPDATE t SET n = NULL WHERE id = %s}
         """
-            .formatted(id, options));
+            .formatted(rest));
 
     assertThat(handlers.run("", Map.of()).getMessage().getHeaders())
         .containsEntry("CamelSqlUpdateCount", count);

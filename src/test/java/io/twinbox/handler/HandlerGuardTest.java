@@ -335,7 +335,7 @@ class HandlerGuardTest {
           setBody: {jsonpath: $.a}                         | `simple: ${body[lines][0][sku]}`
           routingSlip: {constant: 'direct:a,direct:b'}     | Write a `to` step for each
           circuitBreaker: {steps: [log: a]}                | Remove it and keep its steps
-          to: 'sql-stored:book(INTEGER ${header.id})'      | the checks for missing and rounded values
+          to: 'sql-stored:book(INTEGER ${header.id})'      | checked for missing values
           """)
   void anOrdinaryStepThatIsRefusedGetsItsTrueReason(String step, String reason) throws Exception {
     assertThat(checkSteps("- " + step)).contains(reason).doesNotContain("lets the message choose");

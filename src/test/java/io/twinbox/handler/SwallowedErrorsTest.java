@@ -31,10 +31,11 @@ class SwallowedErrorsTest {
     jdbc.execute(
         """
         CREATE TABLE t (n int);
-        CREATE TABLE watched (n int);
+        CREATE TABLE watched (n int) PARTITION BY LIST (n);
+        CREATE TABLE part PARTITION OF watched DEFAULT;
         CREATE FUNCTION add_one() RETURNS void LANGUAGE sql AS 'INSERT INTO t VALUES (1)';
         CREATE FUNCTION outer_move() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM Move(); RETURN NEW; END';
-        CREATE TRIGGER moving BEFORE INSERT ON watched FOR EACH ROW EXECUTE FUNCTION outer_move()
+        CREATE TRIGGER moving BEFORE INSERT ON part FOR EACH ROW EXECUTE FUNCTION outer_move()
         """);
   }
 

@@ -3,6 +3,7 @@ package io.twinbox.handler.camel;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Lists;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -31,6 +32,8 @@ final class SimpleComparison extends BinaryExpression {
 
   private static final Pattern WHOLE_NUMBER = Pattern.compile("\\$\\{(int|integer|long):");
   private static final Pattern PLAIN_NUMBER = Pattern.compile("[+-]?\\d+(\\.\\d+)?");
+  private static final Pattern TIME =
+      Pattern.compile("[\\d-]{10}T[\\d:]{8}(\\.\\d{1,9})?(Z|[+-]\\d\\d:\\d\\d)");
   private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
   private static final Pattern NEGATIVE = Pattern.compile("-[\\d.]+");
 
@@ -172,6 +175,10 @@ final class SimpleComparison extends BinaryExpression {
         default -> order == 0;
       };
     }
+    if (operator != BinaryOperatorType.EQ) {
+      requireOneOrder(left, right);
+      requireOneOrder(right, left);
+    }
     Expression first = ExpressionBuilder.constantExpression(left);
     Expression second = ExpressionBuilder.constantExpression(right);
     boolean result =
@@ -188,7 +195,7 @@ final class SimpleComparison extends BinaryExpression {
         && left instanceof String text
         && !text.equalsIgnoreCase(right.toString())) {
       throw new IllegalArgumentException(
-          "The condition compares a text such as `yes` with false, and Camel would find them equal. Write != true, or compare with the text in quotes");
+          "The condition compares a text such as `yes` with false, and Camel would find them equal. Compare with the text in quotes, as in == 'no'");
     }
     return result;
   }
@@ -201,7 +208,26 @@ final class SimpleComparison extends BinaryExpression {
         && PLAIN_NUMBER.matcher(second).matches()
         && number(text).compareTo(number(second)) == 0) {
       throw new IllegalArgumentException(
-          "The condition compares two texts that differ, but are the same number, such as 007 and 7. To compare texts, put a sign before both, as in '#${body[plan]}' == '#007'. To compare numbers, leave out the quotes, or write ${convertTo(VALUE,java.math.BigDecimal)}");
+          "The condition compares two texts that differ, but are the same number, such as 007 and 7. To compare texts, put a sign before both, as in '#${body[plan]}' == '#007'. To compare numbers, write == 7 without quotes, or ${convertTo(VALUE,java.math.BigDecimal)}");
+    }
+  }
+
+  /** Takes values that are not both numbers, which Camel would order as texts. */
+  private static void requireOneOrder(Object value, Object other) {
+    if (!(value instanceof String text) || text.isBlank()) {
+      return;
+    }
+    if (other instanceof Number) {
+      throw new IllegalArgumentException(
+          "The condition compares a number with a text that is no number, such as 1,000.00. Fix the data first, or convert the text with ${replace(…)}");
+    }
+    if (other instanceof String second
+        && TIME.matcher(text).matches()
+        && TIME.matcher(second).matches()
+        && Integer.signum(text.compareTo(second))
+            != Integer.signum(Instant.parse(text).compareTo(Instant.parse(second)))) {
+      throw new IllegalArgumentException(
+          "The condition compares two times whose texts have another order. Compare them in SQL, with CAST(:#time AS timestamptz)");
     }
   }
 

@@ -1,7 +1,6 @@
 package io.twinbox.handler.camel;
 
 import io.twinbox.handler.template.Texts;
-import java.util.Set;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
@@ -12,8 +11,6 @@ import org.w3c.dom.NodeList;
 /** Makes an XPath without a match null. Camel would return an empty text or list. */
 public final class XPathValues {
   private static final String NO_MATCH = "twinboxNoMatch";
-
-  private static final Set<String> EMPTY = Set.of("", "NaN", "null");
 
   private XPathValues() {}
 
@@ -28,13 +25,14 @@ public final class XPathValues {
         xpath,
         exchange -> {
           Object value = xpath.evaluate(exchange, Object.class);
-          boolean isEmpty =
-              value instanceof NodeList nodes
-                  ? nodes.getLength() == 0
-                  : EMPTY.contains(String.valueOf(value));
-          if (isEmpty && matchesNothing(count, exchange)) {
+          int matches =
+              value instanceof NodeList nodes ? nodes.getLength() : matches(count, exchange);
+          if (matches == 0) {
             exchange.setProperty(NO_MATCH, true);
             return null;
+          }
+          if (matches > 1 && !(value instanceof NodeList)) {
+            throw several();
           }
           if (value instanceof Double number && number.isNaN()) {
             throw new IllegalArgumentException("The XPath's result is not a number");
@@ -43,12 +41,18 @@ public final class XPathValues {
         });
   }
 
-  private static boolean matchesNothing(Expression count, Exchange exchange) {
+  /** Camel would keep only the first of several matches, or join their texts. */
+  public static IllegalArgumentException several() {
+    return new IllegalArgumentException(
+        "An XPath has several matches, but one value is needed. Use a `split`, sum(PATH), or (PATH)[1] for the first");
+  }
+
+  private static int matches(Expression count, Exchange exchange) {
     try {
-      return "0".equals(count.evaluate(exchange, String.class));
+      return count.evaluate(exchange, Integer.class);
     } catch (RuntimeCamelException e) {
-      // A function such as sum() selects no nodes. Any other error recurs in the XPath itself.
-      return false;
+      // A function such as sum() selects no nodes, and has one result.
+      return 1;
     }
   }
 

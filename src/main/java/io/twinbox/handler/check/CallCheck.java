@@ -15,13 +15,13 @@ public final class CallCheck {
 
   /** Requires that each step is valid by itself, and that its template file has been read. */
   public static List<Finding> find(
-      CamelContext camel, RouteDefinition handler, List<RouteDefinition> call) {
+      CamelContext camel, List<RouteDefinition> handler, List<RouteDefinition> call) {
     List<ProcessorDefinition<?>> steps = Steps.of(call);
     List<Finding> mistakes = new ArrayList<>(SharedKeys.find(camel, call));
     mistakes.addAll(new CarriedOver(camel).find(steps));
     mistakes.addAll(new TemplateCheck(camel, steps).find());
     mistakes.addAll(new CredentialReads(camel, steps).find());
-    UnconditionalCall.find(handler, steps).ifPresent(mistakes::add);
+    UnconditionalCall.find(camel, handler, steps).ifPresent(mistakes::add);
     return mistakes;
   }
 }

@@ -1,18 +1,26 @@
 package io.twinbox.handler.check;
 
 import io.twinbox.errors.Finding;
+import io.twinbox.files.SqlText;
 import io.twinbox.handler.camel.Steps;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.camel.CamelContext;
+import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.model.ChoiceDefinition;
 import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ProcessorDefinitionHelper;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
+import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.ValidateDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 
@@ -24,6 +32,10 @@ final class UnconditionalCall {
   private static final String HAS_NO_EFFECT =
       "convert\\w+To|log|(un)?marshal|(set|remove)[A-Z]\\w+|transform";
   private static final String CONDITIONAL = "choice|filter|validate";
+  private static final String PROBLEM =
+      "the handler skips or rejects some events here, but by then call.camel.yaml has already made the call for them";
+  private static final String REMEDY =
+      "Begin the call with the same condition, around all its requests. If a request is meant for those events too, put it into `filter: {constant: true, steps: [...]}`.";
   private static final String EXISTS = " exists";
 
   /**
@@ -33,33 +45,41 @@ final class UnconditionalCall {
   private static final Pattern VALUE =
       Pattern.compile("[.\\[{]['\"]?([\\w-]+)['\"]?]?}( != (?:null|''))?");
 
-  /** The names that the call's conditions test, and those that the handler derives from them. */
+  private final CamelContext camel;
+
+  /** The routes of the handler that the search is not inside of, by their entry. */
+  private final Map<String, RouteDefinition> routes = new HashMap<>();
+
+  /** The names that a request's conditions test, and those that the routes derive from them. */
   private final Set<String> tested = new HashSet<>();
 
-  private UnconditionalCall() {}
-
-  static Optional<Finding> find(RouteDefinition handler, List<ProcessorDefinition<?>> call) {
-    UnconditionalCall check = new UnconditionalCall();
-    conditions(call).flatMap(UnconditionalCall::names).forEach(check::addTested);
-    if (check.tested.contains("true") || onlyReads(call)) {
-      return Optional.empty();
-    }
-    List<ProcessorDefinition<?>> steps = Steps.of(List.of(handler));
-    check.addAliases(call);
-    check.addAliases(steps);
-    return steps.stream()
-        .filter(step -> !conditions(List.of(step)).allMatch(check::isInCall))
-        .findFirst()
-        .filter(step -> !check.writes(handler.getOutputs()))
-        .map(
-            step ->
-                Finding.at(
-                    step,
-                    "the handler skips or rejects some events here, but by then call.camel.yaml has already made the call for them",
-                    "Begin the call with the same condition. If the call is meant for those events too, put its steps into `filter: {constant: true, steps: [...]}`."));
+  private UnconditionalCall(CamelContext camel, List<RouteDefinition> handler) {
+    this.camel = camel;
+    handler.forEach(route -> routes.put(Steps.entry(route, camel), route));
   }
 
-  private static boolean onlyReads(List<ProcessorDefinition<?>> call) {
+  static Optional<Finding> find(
+      CamelContext camel, List<RouteDefinition> handler, List<ProcessorDefinition<?>> call) {
+    List<ProcessorDefinition<?>> steps = Steps.of(handler);
+    for (ProcessorDefinition<?> request : changingRequests(call)) {
+      UnconditionalCall check = new UnconditionalCall(camel, handler);
+      conditions(guards(request, call)).flatMap(UnconditionalCall::names).forEach(check::addTested);
+      check.addAliases(call);
+      check.addAliases(steps);
+      if (!check.tested.contains("true") && !check.writes("direct:handle")) {
+        for (ProcessorDefinition<?> step : steps) {
+          if (!conditions(List.of(step)).allMatch(check::isInCall)) {
+            return Optional.of(Finding.at(step, PROBLEM, REMEDY));
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Leaves out the requests that only read, or fetch a token. */
+  private static List<ProcessorDefinition<?>> changingRequests(List<ProcessorDefinition<?>> call) {
+    List<ProcessorDefinition<?>> requests = new ArrayList<>();
     String method = "";
     for (ProcessorDefinition<?> step : call) {
       for (SetHeaderDefinition header : Steps.headers(step)) {
@@ -69,14 +89,57 @@ final class UnconditionalCall {
       }
       String uri = Steps.uri(step);
       if (uri.matches("(http|\\{\\{).*")) {
-        if (!(uri.contains("httpMethod=") ? uri : "httpMethod=" + method)
-            .matches("(?i).*httpMethod=(GET|HEAD)\\b.*")) {
-          return false;
+        String options = uri.contains("httpMethod=") ? uri : "httpMethod=" + method;
+        if (!options.matches("(?i).*httpMethod=(GET|HEAD)\\b.*")
+            && SharedKeys.needsKey(Steps.name(uri))) {
+          requests.add(step);
         }
         method = "";
       }
     }
-    return true;
+    return requests;
+  }
+
+  /** Returns the steps that can keep an event from a request, and those of the other routes. */
+  private static List<ProcessorDefinition<?>> guards(
+      ProcessorDefinition<?> request, List<ProcessorDefinition<?>> call) {
+    return call.stream()
+        .filter(
+            step ->
+                !ProcessorDefinitionHelper.getRoute(step)
+                        .equals(ProcessorDefinitionHelper.getRoute(request))
+                    || Steps.withNested(List.of(step)).contains(request)
+                    || (call.indexOf(step) < call.indexOf(request)
+                        && has(List.of(step), "stop|throwException|validate")))
+        .toList();
+  }
+
+  private static boolean has(List<ProcessorDefinition<?>> steps, String kinds) {
+    return Steps.withNested(steps).stream().anyMatch(step -> step.getShortName().matches(kinds));
+  }
+
+  private boolean writes(String entry) {
+    // Remove the route while visiting it, because a route may call itself.
+    RouteDefinition route = routes.remove(entry);
+    boolean writes = route == null || writes(route.getOutputs());
+    routes.put(entry, route);
+    return writes;
+  }
+
+  private boolean hasEffect(ProcessorDefinition<?> step) {
+    String uri = Steps.name(Steps.uri(step), camel);
+    if (uri.startsWith("direct:")) {
+      return writes(uri);
+    }
+    if (uri.matches("(?s)sql\\b.*")
+        && camel.getEndpoint(Steps.uri(step)) instanceof SqlEndpoint sql) {
+      boolean keepsResult =
+          sql.getOutputHeader() != null
+              || (step instanceof ToDefinition to && to.getVariableReceive() != null);
+      return !keepsResult
+          || !new SqlText(sql.getQuery()).code().matches("(?is)\\s*SELECT\\b.*\\bFROM\\b.*");
+    }
+    return !step.getShortName().matches(HAS_NO_EFFECT) && !uri.matches("(log|micrometer):.*");
   }
 
   private static Stream<ExpressionDefinition> conditions(List<ProcessorDefinition<?>> steps) {
@@ -150,12 +213,10 @@ final class UnconditionalCall {
         if (idle.isEmpty() && branches.stream().anyMatch(this::writes)) {
           return true;
         }
-        if (idle.stream()
-            .flatMap(branch -> Steps.withNested(branch).stream())
-            .anyMatch(it -> it.getShortName().matches("stop|throwException"))) {
+        if (idle.stream().anyMatch(branch -> has(branch, "stop|throwException"))) {
           return false;
         }
-      } else if (!step.getShortName().matches(HAS_NO_EFFECT)
+      } else if (hasEffect(step)
           && !(step instanceof ValidateDefinition && isInCall(conditions.get(0)))) {
         return !step.getShortName().matches("stop|throwException|validate");
       }

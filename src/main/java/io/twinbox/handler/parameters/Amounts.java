@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 record Amounts(SqlParameters statement, ParameterTypes types, Connection database) {
   private static final Set<String> DECIMALS =
       Set.of("numeric", "money", "float4", "float8", "_numeric", "_float4", ParameterTypes.ANY);
-  private static final Set<String> INTEGERS = Set.of("int2", "int4", "int8");
+  private static final Set<String> OTHERS = Set.of("int2", "int4", "int8", "text");
   private static final Pattern SCALE =
       Pattern.compile(
           "(?i)smallint|integer|bigint|(?:numeric|decimal)\\s*\\(\\s*\\d+\\s*(?:,\\s*(-?\\d+)\\s*)?\\)");
@@ -51,11 +51,11 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
     BigDecimal number =
         value instanceof BigDecimal decimal
             ? decimal
-            : (isDecimal || INTEGERS.contains(types.type(i)))
+            : (isDecimal || OTHERS.contains(types.type(i)))
                     && (value instanceof Number || value instanceof String)
                 ? TypedValues.parse(value.toString())
                 : null;
-    // PostgreSQL also infers an integer for a decimal column, as in coalesce(:#amount, 0).
+    // Other types can hold a fraction too, as in coalesce(:#amount, 0) or nullif(:#amount, '').
     if (number == null || number.signum() == 0 || (!isDecimal && number.scale() <= 0)) {
       return;
     }

@@ -3,6 +3,7 @@ package io.twinbox.handler.parameters;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
+import io.twinbox.handler.camel.XPathValues;
 import io.twinbox.handler.parameters.SqlParameters.Placeholder;
 import io.twinbox.handler.template.Absent;
 import java.io.InputStream;
@@ -22,6 +23,7 @@ import java.util.function.LongSupplier;
 import org.apache.camel.Exchange;
 import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
 import org.postgresql.PGConnection;
+import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 
 /** Binds values from the message to the parameters of one endpoint's SQL statements. */
@@ -221,6 +223,10 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   }
 
   private static Object read(Object value, Exchange exchange) {
+    // A single element is a NodeList too, of its children.
+    if (value instanceof NodeList nodes && !(value instanceof Node) && nodes.getLength() > 1) {
+      throw XPathValues.several();
+    }
     Class<?> type =
         value instanceof InputStream
             ? byte[].class

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.camel.AsyncProcessor;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
@@ -98,8 +99,9 @@ public final class StepResults {
       results.add("variable." + variable);
     }
     SqlEndpoint sql = endpoint.startsWith("sql") ? (SqlEndpoint) camel.getEndpoint(uri) : null;
-    if (sql != null && returnsChangedRows(sql)) {
-      watched = new WatchedStep(watched, StepResults::countChangedRows);
+    if (sql != null && hidesCount(sql, variable)) {
+      String prefix = variable == null ? null : "header:" + variable + ".";
+      watched = new WatchedStep(watched, exchange -> countChangedRows(prefix, exchange));
     }
     if (sql != null && sql.getOutputHeader() != null) {
       results.add("header." + sql.getOutputHeader());
@@ -119,17 +121,31 @@ public final class StepResults {
         });
   }
 
-  private static boolean returnsChangedRows(SqlEndpoint sql) {
-    String statements = SqlText.withoutBrackets(new SqlText(sql.getQuery()).code());
-    return !sql.isBatch() && statements.matches("(?is)[^;]*\\bRETURNING\\b.*");
+  /** After such a write, Camel would leave the count of an earlier statement in its header. */
+  private static boolean hidesCount(SqlEndpoint sql, String variable) {
+    String code = new SqlText(sql.getQuery()).code();
+    return code.matches("(?is)[^;]*\\bRETURNING\\b.*")
+        || (variable != null && code.matches("(?is)\\s*(INSERT|UPDATE|DELETE|MERGE)\\b.*"));
   }
 
-  /** After RETURNING, Camel would leave the count of an earlier statement in its header. */
-  private static Runnable countChangedRows(Exchange exchange) {
+  /**
+   * @param prefix begins the names of the variables that get the step's headers, or is null
+   */
+  private static Runnable countChangedRows(String prefix, Exchange exchange) {
     FOUND_NULL.remove();
+    exchange.getMessage().removeHeader(SqlConstants.SQL_UPDATE_COUNT);
     exchange.getMessage().removeHeader(SqlConstants.SQL_ROW_COUNT);
     return () -> {
-      Object rows = exchange.getMessage().getHeader(SqlConstants.SQL_ROW_COUNT);
+      Object rows =
+          Stream.of(SqlConstants.SQL_UPDATE_COUNT, SqlConstants.SQL_ROW_COUNT)
+              .map(
+                  name ->
+                      prefix == null
+                          ? exchange.getMessage().getHeader(name)
+                          : exchange.getVariable(prefix + name))
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null);
       exchange
           .getMessage()
           .setHeader(SqlConstants.SQL_UPDATE_COUNT, FOUND_NULL.get() == null ? rows : (Object) 1);

@@ -42,7 +42,7 @@ public final class DefaultOperator extends OtherExpression {
         if (isZeroOrFalse && !String.valueOf(result).matches(same)) {
           throw new IllegalArgumentException(
               "`?:` would replace %3$s in %1$s by the default. To keep it, write ${iif(%1$s != null,%1$s,%2$s)}. To replace it, write ${iif(%1$s != null && %1$s != %3$s,%1$s,%2$s)}"
-                  .formatted(getLeft(), getRight(), value));
+                  .formatted(getLeft().toString().replaceFirst(".* \\?: ", ""), getRight(), value));
         }
         return result;
       }

@@ -23,7 +23,21 @@ class TwoReadingsTest {
       new Handlers(new MockEnvironment(), TwinboxTest.dataSource(TwinboxTest.createDatabase()));
 
   private static final Map<String, Object> PAYLOAD =
-      Map.of("rate", 0, "std", 19, "paid", false, "plan", "7", "sum", "1.10", "answer", "yes");
+      Map.of(
+          "rate",
+          0,
+          "std",
+          19,
+          "paid",
+          false,
+          "plan",
+          "7",
+          "sum",
+          "1.10",
+          "answer",
+          "yes",
+          "at",
+          "2026-01-01T11:00:00+02:00");
 
   private static final String XML = "<doc xmlns:b='urn:new'><b:entry>5</b:entry><empty/></doc>";
 
@@ -61,7 +75,11 @@ class TwoReadingsTest {
           ${iif(${body[plan]} == 007,a,b)}          ; =a
           ${iif(${body[plan]} == '7',a,b)}          ; =a
           ${iif(${body[plan]} < '10',a,b)}          ; =a
-          ${iif(${body[answer]} == false,a,b)}      ; Write != true
+          ${iif(${body[answer]} == false,a,b)}      ; text in quotes
+          ${iif(${body[answer]} > 100,a,b)}         ; is no number
+          ${iif(${body[at]} > '2026-01-01T10:00:00Z',a,b)}                      ; two times
+          ${iif(${body[at]} > '2026-01-01T08:00:00Z',a,b)}                      ; =a
+          ${body[none]} ?: ${body[rate]} ?: 3       ; write ${iif(${body[rate]} != null,${body[rate]},3)}
           ${iif(${long:header.none} == 0,a,b)}      ; could be meant to count as
           ${iif(${long:header.none} > 0,a,b)}       ; =b
           """)
@@ -96,6 +114,8 @@ class TwoReadingsTest {
           filter: {xpath: //none, steps: [split: {xpath: //none, steps: [log: a]}]}             ; =<doc
           setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN SELECT     ; ${optional(${header.a})}
           setHeader: {name: a, xpath: {expression: //none, resultType: Double}} THEN SELECT     ; ${optional(${header.a})}
+          setHeader: {name: a, xpath: /doc/*} THEN SELECT                                       ; several matches
+          setHeader: {name: a, xpath: {expression: /doc/*, resultType: String}} THEN SELECT     ; several matches
           setHeader: {name: a, xpath: //none/text()} THEN SELECT                                ; ${optional(${header.a})}
           setHeader: {name: a, xpath: {expression: //empty, resultType: String}} THEN SELECT    ; =[]
           setHeader: {name: a, xpath: {expression: 'string(//none)', resultQName: STRING}} THEN SELECT ; =[]

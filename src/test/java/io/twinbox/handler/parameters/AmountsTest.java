@@ -85,6 +85,9 @@ class AmountsTest {
         "UPDATE t SET n = n - s.a FROM (SELECT CAST(:#a AS numeric) AS a) AS s",
         "UPDATE t SET n = n + v.a FROM (VALUES (1, :#a::numeric)) AS v (k, a) WHERE id = k",
         "WITH s AS (SELECT :#a::numeric AS a) INSERT INTO t (id, n) SELECT 2, a FROM s",
+        "WITH p AS (SELECT CAST(:#a AS numeric) a) INSERT INTO t (id, n) SELECT 2, a FROM p UNION ALL SELECT 3, -a FROM p",
+        "WITH p AS (SELECT :#a::numeric AS a) UPDATE t SET n = n - p.a FROM p WHERE n >= p.a",
+        "UPDATE t SET n = nullif(CAST(:#a AS text), '')::numeric",
         "WITH w AS (INSERT INTO wide VALUES (1, :#a)) UPDATE t SET n = :#a",
         "INSERT INTO wide VALUES (1, :#a); UPDATE t SET n = :#a"
       })
@@ -173,6 +176,8 @@ class AmountsTest {
         "UPDATE t SET n = greatest(n - :#a::numeric, 0)",
         "UPDATE t SET n = n + CASE WHEN id = 1 THEN :#a ELSE 0 END",
         "UPDATE t SET note = note || :#a",
+        "WITH w AS (INSERT INTO wide VALUES (1, :#a) RETURNING *) UPDATE t SET n = t.n + w.n FROM w",
+        "WITH p AS (SELECT CAST(:#a AS numeric) a), w AS (INSERT INTO wide SELECT 1, a FROM p) UPDATE t SET n = n + a FROM p",
         "UPDATE t SET i = i + s.a FROM (SELECT CAST(:#a AS int) AS a) AS s",
         "INSERT INTO t (id, n) VALUES (1, :#a) ON CONFLICT (id) DO UPDATE SET n = t.n + EXCLUDED.n",
         "INSERT INTO t VALUES (1, CAST(:#a AS numeric(12, 2))) ON CONFLICT (id) DO UPDATE SET n = t.n - excluded.n"
@@ -197,6 +202,7 @@ class AmountsTest {
         "UPDATE t SET n = n + coalesce(:#a, 0)",
         "UPDATE t SET n = coalesce(n + :#a, n)",
         "UPDATE t SET n = n + greatest(:#a, 0)",
+        "WITH p AS (SELECT CAST(:#a AS numeric) AS n) UPDATE t SET n = t.n + coalesce(p.n, 0) FROM p",
         "UPDATE t SET n = CASE WHEN CAST(:#a AS numeric) IS NULL THEN n ELSE n + :#a END",
         "UPDATE t SET n = n + CASE WHEN :#a > 0 THEN 1 ELSE 0 END",
         "UPDATE t SET note = CAST(:#a AS jsonb) ->> 'b'",

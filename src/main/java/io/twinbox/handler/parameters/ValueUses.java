@@ -1,0 +1,85 @@
+package io.twinbox.handler.parameters;
+
+import io.twinbox.files.SqlText;
+import io.twinbox.handler.parameters.SqlParameters.Placeholder;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the places in a statement's text that use a parameter's value.
+ *
+ * @param code the statement's {@link SqlParameters#masked} code
+ */
+record ValueUses(String code) {
+  private static final Pattern AS_TYPE =
+      Pattern.compile("(?i)\\bAS\\s[\\w\\s.\"]+(\\([^()]*\\))?(\\[])?\\s*$");
+
+  /** Matches the end of an expression that has an alias without AS. */
+  private static final Pattern BARE_ALIAS = Pattern.compile("(?i)(?<=[)_])\\s+(?!END$)[a-z]\\w*$");
+
+  private static final Pattern ALIAS =
+      Pattern.compile("(?i)\\s+(?:AS\\s+)?(?!" + SqlParameters.KEYWORDS + ")([a-z]\\w*)");
+
+  Stream<MatchResult> find(String regex) {
+    return Pattern.compile(regex, Pattern.CASE_INSENSITIVE).matcher(code).results();
+  }
+
+  String after(Placeholder value) {
+    return code.substring(value.end());
+  }
+
+  Calculation calculation(Placeholder value) {
+    return Calculation.of(code, value.start(), value.end());
+  }
+
+  /** Returns the whole expression of a value, with its casts, but without its alias. */
+  Operand operand(Placeholder value) {
+    StringBuilder uncast = new StringBuilder(code);
+    for (MatchResult cast : find("\\b(CAST)\\s*\\(").toList()) {
+      int end = SqlText.closingBracket(code, cast.end());
+      Matcher type = AS_TYPE.matcher(code).region(cast.end(), end);
+      if (type.find()) {
+        // To Operand, abs(x) is a function that passes its argument on.
+        uncast.replace(cast.start(), cast.end(1), "abs ");
+        uncast.replace(type.start(), end, " ".repeat(end - type.start()));
+      }
+    }
+    // Underscores make a cast with :: an ordinary word of the expression.
+    String plain =
+        Calculation.CAST.matcher(uncast).replaceAll(it -> "_".repeat(it.group().length()));
+    Operand whole = Operand.of(plain, value);
+    Matcher alias = BARE_ALIAS.matcher(plain).region(whole.start(), whole.end());
+    return alias.find() ? new Operand(whole.start(), alias.start(), whole.use()) : whole;
+  }
+
+  /** Returns the later uses of the name that a SELECT gives a value, unless it multiplies it. */
+  List<Placeholder> usesOfAlias(Placeholder value) {
+    Operand operand = operand(value);
+    Matcher alias = ALIAS.matcher(code).region(operand.end(), code.length());
+    return operand.use() != Operand.Use.SCALED && alias.lookingAt()
+        ? uses("(?:%s)?".formatted(withQueries()), alias.group(1))
+            .filter(use -> use.start() > alias.end())
+            .toList()
+        : List.of();
+  }
+
+  List<Placeholder> usesOfInserted(String column) {
+    return uses(withQueries(), column).toList();
+  }
+
+  /** Matches the qualifiers under which a value can be passed on, as opposed to those of tables. */
+  private String withQueries() {
+    return find("(\\w+)\\s+AS\\s*\\(")
+        .map(query -> "|" + query.group(1))
+        .collect(Collectors.joining("", "(?:excluded", ")\\."));
+  }
+
+  private Stream<Placeholder> uses(String qualifier, String name) {
+    return find("(?<![\\w.\"])%s\"?%s\\b\"?".formatted(qualifier, Pattern.quote(name)))
+        .map(use -> new Placeholder(use.start(), use.end(), name, false));
+  }
+}
