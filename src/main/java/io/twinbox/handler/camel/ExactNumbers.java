@@ -3,6 +3,7 @@ package io.twinbox.handler.camel;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Primitives;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -13,7 +14,6 @@ import org.apache.camel.TypeConverter;
 import org.apache.camel.TypeConverterExists;
 import org.apache.camel.spi.TypeConverterRegistry;
 import org.apache.camel.support.SimpleTypeConverter;
-import org.springframework.aop.support.AopUtils;
 
 /** Makes a conversion fail if it would change a number. Camel would turn 100.75 into 100. */
 public final class ExactNumbers {
@@ -52,7 +52,11 @@ public final class ExactNumbers {
               && arguments[0] != boolean.class) {
             arguments[0] = Primitives.wrap((Class<?>) arguments[0]);
           }
-          return AopUtils.invokeJoinpointUsingReflection(registry, method, arguments);
+          try {
+            return method.invoke(registry, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
         };
     Class<?>[] roles = {TypeConverterRegistry.class, TypeConverter.class};
     camel.setTypeConverterRegistry(

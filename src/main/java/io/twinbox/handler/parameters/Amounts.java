@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 /** Rejects a value that would change or vanish on its way into a table. */
 record Amounts(SqlParameters statement, ParameterTypes types, Connection database) {
   private static final Set<String> DECIMALS =
-      Set.of("numeric", "money", "float4", "float8", "_numeric", "_float4", ParameterTypes.ANY);
-  private static final Set<String> OTHERS = Set.of("int2", "int4", "int8", "text");
+      Set.of("numeric", "money", "float4", "float8", "_numeric", "_float4");
+  private static final Pattern FRACTION =
+      Pattern.compile("\\s*+[+-]?\\d*+\\.\\d++([eE][+-]?\\d+)?\\s*");
   private static final Pattern SCALE =
       Pattern.compile(
           "(?i)smallint|integer|bigint|(?:numeric|decimal)\\s*\\(\\s*\\d+\\s*(?:,\\s*(-?\\d+)\\s*)?\\)");
@@ -47,16 +48,15 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
   }
 
   private void requireExact(int i, Object value) throws SQLException {
-    boolean isDecimal = DECIMALS.contains(types.type(i));
-    BigDecimal number =
-        value instanceof BigDecimal decimal
-            ? decimal
-            : (isDecimal || OTHERS.contains(types.type(i)))
-                    && (value instanceof Number || value instanceof String)
-                ? TypedValues.parse(value.toString())
-                : null;
     // Other types can hold a fraction too, as in coalesce(:#amount, 0) or nullif(:#amount, '').
-    if (number == null || number.signum() == 0 || (!isDecimal && number.scale() <= 0)) {
+    boolean mayBeRounded =
+        DECIMALS.contains(types.type(i))
+            ? value instanceof Number || value instanceof String
+            : value instanceof BigDecimal
+                || value instanceof Double
+                || (value instanceof String text && FRACTION.matcher(text).matches());
+    BigDecimal number = mayBeRounded ? TypedValues.parse(value.toString()) : null;
+    if (number == null || number.signum() == 0) {
       return;
     }
     for (String type : types.destinations().storedAs(database, i)) {
