@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -106,8 +107,9 @@ final class UnconditionalCall {
     return call.stream()
         .filter(
             step ->
-                !ProcessorDefinitionHelper.getRoute(step)
-                        .equals(ProcessorDefinitionHelper.getRoute(request))
+                !Objects.equals(
+                        ProcessorDefinitionHelper.getRoute(step),
+                        ProcessorDefinitionHelper.getRoute(request))
                     || Steps.withNested(List.of(step)).contains(request)
                     || (call.indexOf(step) < call.indexOf(request)
                         && has(List.of(step), "stop|throwException|validate")))
