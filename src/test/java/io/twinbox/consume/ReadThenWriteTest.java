@@ -3,6 +3,7 @@ package io.twinbox.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
@@ -73,9 +74,7 @@ class ReadThenWriteTest extends TwinboxTest {
           IntStream.range(0, events)
               .mapToObj(n -> event(n, random.nextInt(3), random.nextInt(-60, 60)))
               .toList());
-      eventually()
-          .until(
-              () -> count("pg_locks WHERE NOT granted AND relation = to_regclass('account')") > 3);
+      awaitWaitingHandlers();
       blocker.createStatement().execute("COMMIT");
 
       Patience.whileAProcessStarts()
@@ -101,6 +100,31 @@ class ReadThenWriteTest extends TwinboxTest {
                 .collect(Collectors.groupingBy(n -> n % 10))
                 .values())
         .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
+  }
+
+  @Test
+  void aConflictRepeatsNoCall() throws Exception {
+    handle("");
+    try (LocalProvider provider = new LocalProvider(0);
+        Connection blocker = jdbc.getDataSource().getConnection()) {
+      topicFile(
+          "call.camel.yaml",
+          "- from: {uri: 'direct:call', steps: [to: '%s/charges']}".formatted(provider.url()));
+      start("consume", "twinbox.consume.max-attempts=1");
+      blocker.createStatement().execute("BEGIN; LOCK account IN SHARE MODE");
+      pubSub.addBacklog(TOPIC_PATH, IntStream.range(0, 8).mapToObj(n -> event(n, 1, 10)).toList());
+      awaitWaitingHandlers();
+      blocker.createStatement().execute("COMMIT");
+
+      eventually().until(() -> count("entry") == 8);
+      assertThat(count("account WHERE balance = 180")).isOne();
+      assertThat(provider.requests()).hasSize(8);
+    }
+  }
+
+  private void awaitWaitingHandlers() {
+    eventually()
+        .until(() -> count("pg_locks WHERE NOT granted AND relation = to_regclass('account')") > 1);
   }
 
   private TwinboxProcess pod(String batchSize) {

@@ -206,6 +206,14 @@ class SkippedWorkTest {
         .containsPattern("The statement was not run, because .* is (missing|null)");
   }
 
+  @Test
+  void theErrorForAMissingFieldSaysWhereTheResponseOfACallIs() {
+    assertThat(
+            outcome(
+                "setVariable: {name: response, constant: a} THEN to: 'sql:CALL book(:#charge_id)'"))
+        .contains("Cannot find key [charge_id]", "${variable.response}");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
