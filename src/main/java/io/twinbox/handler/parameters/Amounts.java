@@ -54,6 +54,7 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
             ? value instanceof Number || value instanceof String
             : value instanceof BigDecimal
                 || value instanceof Double
+                || value instanceof Float
                 || (value instanceof String text && FRACTION.matcher(text).matches());
     BigDecimal number = mayBeRounded ? TypedValues.parse(value.toString()) : null;
     if (number == null || number.signum() == 0) {
