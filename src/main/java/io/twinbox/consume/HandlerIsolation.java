@@ -37,8 +37,8 @@ class HandlerIsolation {
   }
 
   /**
-   * Runs work that applies or stores messages. Storing needs the same level: a handler's snapshot
-   * hides a message that is stored behind its own, and only such a conflict lets it wake that one.
+   * Runs work that applies or stores messages. Storing must be serializable too. Otherwise, a
+   * handler would miss a message that is stored behind its own after its snapshot, and not wake it.
    */
   void run(Runnable work) {
     if (isSerializable) {

@@ -133,7 +133,7 @@ final class CheckedUpdates extends SqlComponent {
     return write.lookingAt() ? write.group(1).toUpperCase(Locale.ROOT) : null;
   }
 
-  /** A SELECT without a condition stands for the writes in its WITH clause. */
+  /** Like {@link #checkedWrite}, but an unfiltered SELECT from a write in WITH needs a row too. */
   private static String writeOrItsResult(String statement) {
     if (SqlText.withoutBrackets(statement)
         .matches("(?is).*\\b(INSERT|UPDATE|DELETE|MERGE|WHERE|HAVING|JOIN)\\b.*")) {

@@ -78,7 +78,10 @@ final class SimpleComparison extends BinaryExpression {
     };
   }
 
-  /** Camel reads null as 0 after `long:`, and an XPath without a match as an empty text. */
+  /**
+   * Fails if plain Camel would take another branch for this null. It reads null as 0 after `long:`,
+   * and an XPath without a match as an empty text.
+   */
   private void requireOneReadingOfNull(Exchange exchange, Object right, boolean result) {
     Object other =
         WHOLE_NUMBER.matcher(getLeft().toString()).lookingAt()
@@ -212,7 +215,7 @@ final class SimpleComparison extends BinaryExpression {
     }
   }
 
-  /** Takes values that are not both numbers, which Camel would order as texts. */
+  /** Fails if ordering these values as texts, as Camel does, could give a wrong result. */
   private static void requireOneOrder(Object value, Object other) {
     if (!(value instanceof String text) || text.isBlank()) {
       return;

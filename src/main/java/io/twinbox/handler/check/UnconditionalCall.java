@@ -48,7 +48,7 @@ final class UnconditionalCall {
 
   private final CamelContext camel;
 
-  /** The routes of the handler that the search is not inside of, by their entry. */
+  /** The handler's routes by their entry URI, except those that are being visited. */
   private final Map<String, RouteDefinition> routes = new HashMap<>();
 
   /** The names that a request's conditions test, and those that the routes derive from them. */

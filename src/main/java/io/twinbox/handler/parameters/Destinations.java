@@ -26,7 +26,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 final class Destinations {
   private static final String COLUMN_TYPE = SqlResources.read("sql/consume/column-type.sql");
 
-  /** This type can be added to a number and stays itself, so it gets as far as the column. */
+  /** A number plus this type is this type again, so the error comes from the target column. */
   private static final String ADDABLE = "pg_lsn";
 
   /** This type has no arithmetic, so it stops at the first calculation. */

@@ -114,7 +114,7 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
     return Texts.wrap(
         value,
         exchange -> {
-          // Do not let Camel convert a null, which ${long:…} would turn into 0.
+          // Do not let Camel convert a null, which ${boolean:…} would turn into false.
           return field != null && field.absence(exchange) != null
               ? null
               : Absent.allowedIn(() -> value.evaluate(exchange, Object.class));

@@ -64,7 +64,7 @@ public final class Template extends ExpressionAdapter {
       }
     }
 
-    /** A function can hide a null header in its result, as `long:` does by returning 0. */
+    /** A function can hide a null header in its result, as `boolean:` does by returning false. */
     void reportNullHeaders(Exchange exchange) {
       if (READS_ALL_HEADERS.matcher(source).find()) {
         Absent.inHeaders(exchange, name -> true).forEach(Absent::report);
