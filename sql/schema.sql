@@ -318,6 +318,9 @@ CREATE TABLE transactional_inbox_call (
   -- decides nothing.
   refusal text,
   refused_at timestamptz,
+  -- Since when every request has found the host that the message chooses unavailable. NULL after any other result, and for a
+  -- dead letter.
+  host_down_since timestamptz,
   CONSTRAINT transactional_inbox_call_pkey PRIMARY KEY (consumer, idempotency_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
 CREATE TRIGGER transactional_inbox_call_forget_lookups BEFORE UPDATE ON transactional_inbox_call FOR EACH ROW WHEN (new.lookups IS NOT NULL OR new.kept_rows IS NOT NULL) EXECUTE FUNCTION call_forget_lookups();

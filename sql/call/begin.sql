@@ -6,7 +6,8 @@ WITH attempt AS MATERIALIZED (
          -- Also check the setting repeat-call=0s (never repeat a call), because this statement cannot see the value that call_begin has just
          -- written to at_most_once.
          :repeatSeconds = 0 OR at_most_once AS at_most_once,
-         final_error, partly_done, call_doubt_reason(doubt) AS doubt
+         final_error, partly_done, call_doubt_reason(doubt) AS doubt,
+         host_down_since < now() - greatest(make_interval(secs => :repeatSeconds), interval '1 day') AS host_was_long_down
   -- With one_suffix false, an open call that has no route_version counts as changed.
   FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, false, make_interval(secs => :repeatSeconds))
   LEFT JOIN transactional_inbox_call ON consumer = :consumer AND idempotency_key = :key

@@ -9,6 +9,8 @@ SET answer = coalesce(answer, :#response),
     -- An attempt without a request passes NULL, which keeps the last refusal. One that was not refused passes '', which clears it.
     refusal = nullif(coalesce(:#refusal, refusal), ''),
     refused_at = CASE CAST(:#refusal AS text) <> '' WHEN true THEN now() WHEN false THEN NULL ELSE refused_at END,
+    -- An attempt without a request passes NULL here too.
+    host_down_since = CASE WHEN :#dead OR NOT :#hostIsDown THEN NULL WHEN :#hostIsDown THEN coalesce(host_down_since, now()) ELSE host_down_since END,
     running = array_remove(running, :#callBegan)
 WHERE consumer = :#${properties:twinbox.consumer}
   AND idempotency_key = :#key

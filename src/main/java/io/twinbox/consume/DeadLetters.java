@@ -159,6 +159,7 @@ public class DeadLetters implements Processor {
     letter.put("callBegan", delivery.call.began);
     letter.put("notCarriedOut", delivery.call.notCarriedOut);
     letter.put("partlyDone", delivery.call.partlyDone);
+    letter.put("hostIsDown", delivery.call.hostIsDown);
     letter.put("response", delivery.call.notCarriedOut ? null : delivery.call.response);
     letter.put("refusal", delivery.call.refusal);
     letter.put("reason", reason(step, cause));

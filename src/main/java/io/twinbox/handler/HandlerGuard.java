@@ -93,6 +93,7 @@ class HandlerGuard {
     ExpressionCheck expressions = new ExpressionCheck(camel, part, findings);
     for (ProcessorDefinition<?> step : checked) {
       try {
+        Steps.resolveNames(step, camel);
         SecretUses secrets = new SecretUses(camel, step);
         secrets.protectUri();
         new TemplateFiles(camel, step, findings).inline();

@@ -7,6 +7,8 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.request.Assignments;
 import io.twinbox.handler.template.Json;
+import io.twinbox.handler.template.Xml;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -41,6 +43,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     PATH("[^?=]*/[^?=]*", "[?\\[\\]\\p{Cntrl}]|%\\p{XDigit}{2}|^/|&$"),
     FIELD("(.*[?&])?[^&=]*=[^&]*", "[&+]|%\\p{XDigit}{2}"),
     JSON_STRING("[^\"]*+(\"[^\"]*+\"[^\"]*+)*+\"[^\"]*+", "[\"\\\\]"),
+    XML(".*", "<|&(?!#?\\w+;)|]]>"),
     SIMPLE(".*", "\\$(simple)?\\{|\\\\[nrt}]|\\\\\\\\$"),
     FUNCTION(".*\\$\\{(?:[^{}]|\\{[^{}]*+}|\\{\\{[^{}]*+}})*+", "[,'\"}]"),
     QUOTES(".*[\\s(=,]'", "'");
@@ -128,7 +131,9 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     if (Steps.body(step).contains(expression) && text.matches("(?s)[\\w.\\[\\]-]+=.*")) {
       return List.of(Place.FIELD);
     }
-    return Json.begins(text) ? List.of(Place.JSON_STRING) : List.of();
+    return Json.begins(text)
+        ? List.of(Place.JSON_STRING)
+        : Xml.is(text) ? List.of(Place.XML) : List.of();
   }
 
   /**

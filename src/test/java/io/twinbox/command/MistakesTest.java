@@ -7,6 +7,7 @@ import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -171,29 +172,49 @@ class MistakesTest extends CommandTestBase {
       strings = {
         "to: '{{provider.url}}/oauth/token', to: '{{provider.url}}/charges'",
         "to: '{{provider.url}}/charges', to: 'https://other.invalid/charges'",
-        "to: '{{provider.url}}/charges', KEY'}, to: '{{provider.url}}/transfers'"
+        "to: '{{provider.url}}/charges', to: '{{provider.url}}/transfers?allowAnyKey=true'"
       })
   void requestsWhoseKeysCannotClashAreAccepted(String steps) throws IOException {
-    route(
-        "call",
-        steps.replace(
-            "KEY", "setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}"));
+    route("call", steps);
 
     check(0, "--strict");
   }
 
-  @Test
-  void twoConsumersMayNotSendOneServiceTheSameKey() throws IOException {
-    route("call", "to: '{{provider.url}}/charges'");
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          1 | POST                                | POST
+          1 | KEY/a'}, POST                       | setVariable: {name: k, constant: /a}, KEY${variable.k}'}, POST
+          1 | setHeader: {name: PayPal-Request-Id, header: outbox_id}, KEY/a'}, POST | setHeader: {name: PayPal-Request-Id, header: outbox_id}, POST
+          1 | IF 'a'", steps: [POST]}             | POST
+          0 | IF 'a'", steps: [POST]}             | IF 'b'", steps: [POST]}
+          0 | KEY/a'}, POST                       | POST
+          0 | KEY/{{twinbox.consumer}}'}, POST    | KEY/{{twinbox.consumer}}'}, POST
+          0 | setBody: {simple: '${map(idempotency_key, ${header.outbox_id}/a)}'}, POST | POST
+          0 | to: '{{provider.url}}/charges?httpMethod=PUT'    | POST
+          0 | to: '{{provider.url}}/charges?allowAnyKey=true'  | POST
+          """)
+  void twoConsumersMayNotSendOneServiceTheSameKeys(int exitCode, String ledger, String payout)
+      throws IOException {
+    UnaryOperator<String> expand =
+        steps ->
+            steps
+                .replace("POST", "to: '{{provider.url}}/charges'")
+                .replace("IF", "filter: {simple: \"${header.type} ==")
+                .replace(
+                    "KEY", "setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}");
+    route("call", expand.apply(payout));
     Files.createDirectory(topicDir.resolve("payout"));
     topicFile("payout/topic.properties", SETTINGS.replace("ledger", "payout"));
-    Files.copy(topicDir.resolve("handle.camel.yaml"), topicDir.resolve("payout/handle.camel.yaml"));
-    Files.copy(topicDir.resolve("post.sql"), topicDir.resolve("payout/post.sql"));
-    Files.copy(topicDir.resolve("call.camel.yaml"), topicDir.resolve("payout/call.camel.yaml"));
-    assertThat(check(1)).contains("payout sends the same idempotency key");
+    for (String file : List.of("handle.camel.yaml", "post.sql", "call.camel.yaml")) {
+      Files.copy(topicDir.resolve(file), topicDir.resolve("payout/" + file));
+    }
+    route("call", expand.apply(ledger));
 
-    route("call", "to: '{{provider.url}}/charges?httpMethod=PUT'");
-    check(0, "--strict");
+    assertThat(check(exitCode).contains("sends the same idempotency key")).isEqualTo(exitCode == 1);
   }
 
   @Test

@@ -5,8 +5,6 @@ import io.twinbox.config.Schedule;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
-import io.twinbox.files.TopicFile;
-import io.twinbox.handler.check.SharedKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,19 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 
 /** Finds settings that conflict with those of another folder in the project. */
 public final class ProjectCheck {
-
-  private static final Pattern SETTING = Pattern.compile("\\{\\{([\\w.-]+)}}");
-  private static final Pattern SUFFIX =
-      Pattern.compile("(?i)headers?\\.Idempotency-Key}([\\w/:.-]+\\$?|\\$)");
-  private static final Pattern SERVICE =
-      Pattern.compile("\\b(?:to|uri): *['\"]?(https?://[\\w.:-]+)[^\\s'\"]*");
 
   private ProjectCheck() {}
 
@@ -41,7 +30,7 @@ public final class ProjectCheck {
     RouteCopyCheck copies = new RouteCopyCheck();
     for (Path dir : folders) {
       findings.addAll(copies.check(dir, served));
-      sharedKeys(dir, folders).forEach(findings::add);
+
       String topic = setting(dir, "topic.name");
       String outer = setting(Folders.above(dir), "topic.name");
       if (!topic.isEmpty() && !outer.isEmpty() && !topic.equals(outer)) {
@@ -69,6 +58,7 @@ public final class ProjectCheck {
         }
       }
     }
+    findings.addAll(SharedKeys.find(folders));
     return findings;
   }
 
@@ -131,45 +121,8 @@ public final class ProjectCheck {
             "Then run it every day, or give it a topic of its own. If it has run already, that is a rename (docs/reconcile.md#a-frequent-and-a-rare-query)."));
   }
 
-  private static Stream<Finding> sharedKeys(Path dir, List<Path> folders) {
-    List<String> own = keys(dir).toList();
-    String problem = " sends the same idempotency key, so the service may skip one of the requests";
-    String remedy =
-        "Give the newer consumer its own suffix: `${header.Idempotency-Key}/NAME`. If it is in production, follow docs/call-an-external-service.md#change-a-call-that-is-live.";
-    return folders.stream()
-        .filter(
-            other -> !own.isEmpty() && !other.equals(dir) && keys(other).anyMatch(own::contains))
-        .map(other -> new Finding(dir + "/call.camel.yaml", 1, other + problem, remedy));
-  }
-
-  /**
-   * Returns one string (topic, service URL and key suffix) for each kind of idempotency key that a
-   * consumer sends, to detect two consumers that send the same keys. Skips computed suffixes.
-   */
-  private static Stream<String> keys(Path dir) {
-    String topic = Folders.hasCall(dir) ? setting(dir, "topic.name") : "";
-    if (topic.isEmpty() || SharedKeys.ignoresKeys(setting(dir, "twinbox.consume.repeat-call"))) {
-      return Stream.empty();
-    }
-    String text = TopicFile.beginning(dir.resolve("call.camel.yaml")).replaceAll("\\s#.*", "");
-    String call =
-        SETTING
-            .matcher(text)
-            .replaceAll(name -> Matcher.quoteReplacement(setting(dir, name.group(1))));
-    List<String> suffixes = SUFFIX.matcher(call).results().map(key -> key.group(1)).toList();
-    return (suffixes.isEmpty() ? Stream.of("") : suffixes.stream())
-        .filter(suffix -> !suffix.endsWith("$"))
-        .flatMap(
-            suffix ->
-                SERVICE
-                    .matcher(call)
-                    .results()
-                    .filter(to -> SharedKeys.needsKey(to.group()))
-                    .map(to -> topic + to.group(1) + suffix));
-  }
-
   /** Returns a folder's setting, or an empty string if it depends on an unset variable. */
-  private static String setting(Path dir, String name) {
+  static String setting(Path dir, String name) {
     if (!Files.exists(dir.resolve(PropertiesFileCheck.FILE))) {
       return "";
     }

@@ -101,7 +101,10 @@ final class TestedCall {
   private ClassicHttpResponse answer(ClassicHttpRequest request) throws IOException, HttpException {
     requests.add(
         new Request(
-            request, request.getEntity() == null ? "" : EntityUtils.toString(request.getEntity())));
+            request,
+            request.getEntity() == null
+                ? ""
+                : EntityUtils.toString(request.getEntity(), StandardCharsets.UTF_8)));
     ClassicHttpResponse answer = new BasicClassicHttpResponse(response.status);
     response.headers.forEach(answer::setHeader);
     answer.setEntity(new StringEntity(response.body, ContentType.APPLICATION_JSON));

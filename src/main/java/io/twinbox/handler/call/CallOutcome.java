@@ -32,6 +32,9 @@ public final class CallOutcome {
   /** Whether a call with several HTTP requests has failed after one of them had succeeded. */
   public boolean partlyDone;
 
+  /** Whether the host that the message chooses was unavailable, or null if it was not tried. */
+  public Boolean hostIsDown;
+
   /**
    * Runs when a failed message is stored. Deletes the call's cached SQL results, so that the retry
    * reads current data. Does nothing if the call has sent a write request.

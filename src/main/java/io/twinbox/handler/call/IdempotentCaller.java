@@ -43,6 +43,8 @@ public class IdempotentCaller {
       ". An earlier request has succeeded, and inbox-replay repeats it with the same key, which is safe."
           + " If you have to change the call instead, make the missing requests by hand, and run call-answer";
 
+  private static final String HOST_IS_GONE =
+      ". The host has been unavailable for at least a day. Run inbox-replay when it is back or you have corrected its URL";
   private static final String FINISH_BY_HAND =
       "Look at the service, make the missing requests by hand, and run call-answer";
 
@@ -172,7 +174,7 @@ public class IdempotentCaller {
       Lookups.Database sameRows = openCalls.database(message.key(), recorded, tables);
       RequestSequence call =
           new RequestSequence(recorded.key(), recorded.maybeBusy(), atMostOnce, sameRows);
-      request(message, permit, call, recorded.partlyDone(), outcome, request);
+      request(message, permit, call, recorded, outcome, request);
     }
   }
 
@@ -222,7 +224,7 @@ public class IdempotentCaller {
       MessageInfo message,
       Permit permit,
       RequestSequence call,
-      boolean wasPartlyDone,
+      CallRecord recorded,
       CallOutcome outcome,
       Consumer<Message> request) {
     Timer.Sample start = Timer.start();
@@ -230,6 +232,7 @@ public class IdempotentCaller {
     call.throttleWith(permit);
     try {
       outcome.response = route.run(request, call);
+      outcome.hostIsDown = false;
       outcome.notCarriedOut = !call.hasSent();
       if (outcome.notCarriedOut) {
         outcome.releaseRows = call::releaseRows;
@@ -240,7 +243,7 @@ public class IdempotentCaller {
       }
     } catch (CallException e) {
       outcome.notCarriedOut = !e.mayHaveBeenMade();
-      outcome.partlyDone = wasPartlyDone || call.hasSucceeded();
+      outcome.partlyDone = recorded.partlyDone() || call.hasSucceeded();
       if (atMostOnce && e.mayHaveBeenMade()) {
         start.stop(e.isOutage() ? outage : refused);
         throw new RetryException(
@@ -265,6 +268,10 @@ public class IdempotentCaller {
                     outcome.partlyDone
                         ? "An earlier request has succeeded, too. " + FINISH_BY_HAND
                         : "Ask the service what became of it, then run call-answer or call-never-made"));
+      }
+      outcome.hostIsDown = call.isChosenHostDown();
+      if (outcome.hostIsDown && recorded.hostWasLongDown()) {
+        throw new RetryException(Retry.NEVER, e.getMessage() + HOST_IS_GONE);
       }
       throw new RetryException(
           e.isFinal() ? Retry.NEVER : retry,

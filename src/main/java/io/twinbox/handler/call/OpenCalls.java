@@ -63,6 +63,8 @@ class OpenCalls {
    * @param partlyDone whether a request of an earlier attempt has succeeded
    * @param keptRows the saved lookup results of earlier attempts as JSON, or null
    * @param doubt why the call is in doubt after a restore, or null
+   * @param hostWasLongDown whether the host that the message chooses has been unavailable for
+   *     repeat-call, and for at least a day
    */
   record CallRecord(
       String key,
@@ -79,7 +81,8 @@ class OpenCalls {
       String finalError,
       boolean partlyDone,
       String keptRows,
-      String doubt) {}
+      String doubt,
+      boolean hostWasLongDown) {}
 
   /** Records the start of a call. Returns null if it must not be made, as for a duplicate. */
   CallRecord begin(MessageInfo message, RouteVersion routeVersion, String settingsVersion) {
@@ -111,7 +114,8 @@ class OpenCalls {
                     row.getString("final_error"),
                     row.getBoolean("partly_done"),
                     row.getString("kept_rows"),
-                    row.getString("doubt")))
+                    row.getString("doubt"),
+                    row.getBoolean("host_was_long_down")))
         .optional()
         .orElse(null);
   }

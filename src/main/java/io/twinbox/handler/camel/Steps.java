@@ -101,6 +101,11 @@ public final class Steps {
     return values;
   }
 
+  /** Replaces settings in the names of the headers that a step sets, so that checks know them. */
+  public static void resolveNames(ProcessorDefinition<?> step, CamelContext camel) {
+    headers(step).forEach(set -> set.setName(camel.resolvePropertyPlaceholders(set.getName())));
+  }
+
   public static List<ExpressionDefinition> body(ProcessorDefinition<?> step) {
     // Include `to`, because a `to` step with a `language:` URI sets the body from an expression.
     return step.getShortName().matches("setBody|transform|to") ? expressions(step) : List.of();

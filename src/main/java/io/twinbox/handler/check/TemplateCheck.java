@@ -5,6 +5,7 @@ import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.request.Assignments;
 import io.twinbox.handler.template.Html;
 import io.twinbox.handler.template.Json;
+import io.twinbox.handler.template.Xml;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +32,7 @@ final class TemplateCheck {
    * a rendered template, because Twinbox can still escape the template's values afterwards.
    */
   private static final Pattern KEEPS_PIECES =
-      Pattern.compile("(?s)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html)\\(.*)}( ?\\?:.*)?");
+      Pattern.compile("(?s)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html|xml)\\(.*)}( ?\\?:.*)?");
 
   /** Matches values that cannot contain markup, or that have been escaped already. */
   private static final Pattern HARMLESS =
@@ -94,10 +95,16 @@ final class TemplateCheck {
     return STRUCTURE.matcher(assignments.outline(value)).find();
   }
 
-  /** JSON and HTML templates never count as unescaped, because Twinbox escapes their values. */
+  /**
+   * JSON, HTML and XML templates never count as unescaped, because Twinbox escapes their values.
+   */
   private boolean isUnescaped(ExpressionDefinition value) {
     String outline = assignments.outline(value);
-    return hasValues(value) && hasStructure(value) && !Json.is(outline) && !Html.is(outline);
+    return hasValues(value)
+        && hasStructure(value)
+        && !Json.is(outline)
+        && !Html.is(outline)
+        && !Xml.is(outline);
   }
 
   private boolean hasValues(ExpressionDefinition value) {
@@ -106,13 +113,13 @@ final class TemplateCheck {
 
   private void checkTemplate(ProcessorDefinition<?> step, ExpressionDefinition value) {
     String outline = assignments.outline(value);
-    boolean isXml = outline.startsWith("<") && !Html.is(outline);
+    boolean hasUnknownTag = outline.startsWith("<") && !Html.is(outline);
     boolean isOtherFormat =
         sendsOtherFormat
             && !outline.equals("_")
             && !Json.begins(outline)
             && reachesBody(step, value);
-    if (isXml || isOtherFormat) {
+    if ((hasUnknownTag || isOtherFormat) && !Xml.is(outline)) {
       assignments.functions(value).stream()
           .filter(this::mayHoldAnyText)
           .forEach(
@@ -120,7 +127,8 @@ final class TemplateCheck {
                   report(
                       step,
                       "Twinbox cannot escape %s in %s"
-                          .formatted(function, isXml ? "XML" : "this Content-Type"),
+                          .formatted(
+                              function, hasUnknownTag ? "this kind of text" : "this Content-Type"),
                       "Use `marshal`, or allow only harmless characters first: `validate: {simple: \"%s regex '[A-Za-z0-9 .-]*'\"}`."
                           .formatted(function)));
     }

@@ -3,6 +3,7 @@ package io.twinbox.handler.check;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.request.IdempotencyKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,7 +93,7 @@ final class UnconditionalCall {
       if (uri.matches("(http|\\{\\{).*")) {
         String options = uri.contains("httpMethod=") ? uri : "httpMethod=" + method;
         if (!options.matches("(?i).*httpMethod=(GET|HEAD)\\b.*")
-            && SharedKeys.needsKey(Steps.name(uri))) {
+            && !IdempotencyKeys.fetchesToken(Steps.name(uri), "")) {
           requests.add(step);
         }
         method = "";

@@ -12,7 +12,7 @@ final class CallReport {
   /** The last HTTP error whose status code the route marks as non-retryable. */
   Exception finalRefusal;
 
-  /** The host to name in error messages, or null if the request did not use CamelHttpUri. */
+  /** The host to name in error messages, or null if the route names it itself. */
   String chosenHost;
 
   ObservedRequest lastRequest;

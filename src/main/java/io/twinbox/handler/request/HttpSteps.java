@@ -4,9 +4,11 @@ import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.camel.WatchedStep.Watcher;
 import java.util.List;
+import java.util.Set;
 import org.apache.camel.CamelContext;
 import org.apache.camel.NamedNode;
 import org.apache.camel.component.http.HttpComponent;
+import org.apache.camel.http.base.HttpHeaderFilterStrategy;
 import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
@@ -48,6 +50,10 @@ public final class HttpSteps {
     // connection needs a second one for its OAuth2 token, and would wait forever in a full pool.
     http.setConnectionsPerRoute(Integer.MAX_VALUE);
     http.setMaxTotalConnections(Integer.MAX_VALUE);
+    // Camel would also drop headers that the route has set, such as Date and Cache-Control.
+    HttpHeaderFilterStrategy headers = new HttpHeaderFilterStrategy();
+    headers.getOutFilter().retainAll(Set.of("content-length", "content-type", "transfer-encoding"));
+    http.setHeaderFilterStrategy(headers);
     return http;
   }
 
@@ -71,12 +77,26 @@ public final class HttpSteps {
       case "enrich" -> enrich(camel, (EnrichDefinition) step);
       case "setHeader" -> headers(List.of((SetHeaderDefinition) step));
       case "setHeaders" -> headers(((SetHeadersDefinition) step).getHeaders());
-      case "setBody", "transform", "script", "bean" ->
+      case "setBody", "transform" ->
           exchange -> () -> RequestSequence.of(exchange).setBody(exchange);
+      case "script", "bean" ->
+          exchange -> {
+            Runnable markBody = OwnBody.markIfReplaced(exchange);
+            return () -> {
+              markBody.run();
+              RequestSequence.of(exchange).keepBody(exchange);
+            };
+          };
+      case "marshal", "process", "transformDataType" -> OwnBody::markIfReplaced;
       case "unmarshal", "convertBodyTo" ->
           exchange -> {
             Object original = exchange.getMessage().getBody();
-            return () -> WithheldValues.of(exchange).parsed(exchange, original);
+            Runnable markBody =
+                OwnBody.isIn(exchange) ? OwnBody.markIfReplaced(exchange) : Watcher.NOTHING;
+            return () -> {
+              markBody.run();
+              WithheldValues.of(exchange).parsed(exchange, original);
+            };
           };
       default -> null;
     };
@@ -85,9 +105,13 @@ public final class HttpSteps {
   private static Watcher request(CamelContext camel, String endpoint, String sentVariable) {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
     if (!uri.startsWith("http")) {
-      return uri.startsWith("log:") ? LOG : null;
+      return uri.startsWith("log:")
+          ? LOG
+          : uri.matches("(?s)(direct|sql)\\b.*|dataformat:.*:unmarshal.*")
+              ? null
+              : OwnBody::markIfReplaced;
     }
-    RequestOptions options = RequestOptions.of(uri);
+    RequestOptions options = RequestOptions.of(camel, endpoint);
     return Credential.passedOn(
         exchange -> RequestSequence.of(exchange).request(exchange, options, sentVariable)::end);
   }

@@ -1,28 +1,41 @@
 package io.twinbox.handler.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toCollection;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
 import io.twinbox.handler.template.Texts;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URLEncoder;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.Header;
-import org.apache.hc.core5.http.HttpEntity;
-import org.apache.hc.core5.http.io.entity.EntityUtils;
 
 /** Finds and encodes the idempotency keys in a request, whatever the service calls them. */
 public final class IdempotencyKeys {
 
   public static final String HEADER = "Idempotency-Key";
 
+  /** The option of an HTTP step whose keys may change, or be those of another request. */
+  public static final String ALLOW_ANY = "allowAnyKey";
+
+  /** Matches a key's field in JSON, a form, a query, XML or a `map`. One group has the value. */
   private static final Pattern FIELD =
-      Pattern.compile(Texts.KEY_NAME + "(?:\"\\s*:\\s*\"?|=|>)[^\"&<]*");
+      Pattern.compile(
+          Texts.KEY_NAME
+              + "(?:%5D|[\\]\"'])?(?:\\s*[:,=]\\s*\"([^\"]*)|=([^&]*)|>([^<]*)|\\s*[:,]\\s*([^,)}]*))");
+
+  /** A service that has such a header of its own ignores {@link #HEADER}. */
+  private static final Pattern OWN_HEADER =
+      Pattern.compile("(?i)(?!" + HEADER + "$).*idempoten.*key|PayPal-Request-Id");
+
+  private static final Pattern TOKEN_URL =
+      Pattern.compile("(?i)/(oauth2?/[^?]*|(access_?)?token|login)/?(\\?|$)");
 
   /** The characters that are safe in a header. The HTTP client turns the rest into ? or a space. */
   private static final CharMatcher SENDABLE =
@@ -42,24 +55,28 @@ public final class IdempotencyKeys {
             && !Character.isLetterOrDigit(value.charAt(eventKey.length()));
   }
 
-  static List<String> identity(ClassicHttpRequest request, String eventKey) {
-    List<String> identity = new ArrayList<>();
-    identity.add(request.getAuthority() + request.getPath());
-    for (Header header : request.getHeaders()) {
-      if (isKey(header, eventKey)) {
-        identity.add(header.getValue());
-      }
-    }
-    HttpEntity body = request.getEntity();
-    if (body != null && body.isRepeatable()) {
-      try {
-        String text = new String(EntityUtils.toByteArray(body), UTF_8);
-        FIELD.matcher(text).results().forEach(field -> identity.add(field.group()));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    return identity;
+  /** Returns all keys that a request carries. */
+  public static Set<String> in(List<Header> headers, String url, String body, String eventKey) {
+    boolean hasOwn = headers.stream().anyMatch(it -> OWN_HEADER.matcher(it.getName()).matches());
+    Stream<String> inHeaders =
+        headers.stream()
+            .filter(it -> isKey(it, eventKey) || it.getName().equalsIgnoreCase("webhook-id"))
+            .filter(it -> !(hasOwn && it.getName().equalsIgnoreCase(HEADER)))
+            .map(Header::getValue);
+    Stream<String> inFields =
+        Stream.of(url, body)
+            .flatMap(text -> FIELD.matcher(text).results())
+            .flatMap(field -> IntStream.rangeClosed(1, field.groupCount()).mapToObj(field::group))
+            .filter(value -> value != null && !value.isBlank());
+    return Stream.concat(inHeaders, inFields).collect(toCollection(TreeSet::new));
+  }
+
+  static String removeFrom(String text) {
+    return FIELD.matcher(text).replaceAll("");
+  }
+
+  public static boolean fetchesToken(String url, String body) {
+    return TOKEN_URL.matcher(url).find() || body.contains("grant_type");
   }
 
   /**

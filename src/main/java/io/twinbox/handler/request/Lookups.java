@@ -4,9 +4,11 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -48,6 +50,9 @@ public final class Lookups {
   private static final String LOOKUP_CHANGED =
       "A lookup of the call has other values than in an earlier attempt, and finds other rows. The service may have acted on that attempt, so the call is not repeated. Look at the service, make the missing requests by hand, and run call-answer";
 
+  private static final String KEY_CHANGED =
+      "A request's idempotency key differs from that of an earlier attempt. The service may have acted on that attempt, so the call is not repeated. Look at the service, make the missing requests by hand, and run call-answer. Then build the key only from the event";
+
   private final Database database;
   private final Map<String, Lookup> used = new HashMap<>();
   private final Map<String, Lookup> notYetKept = new HashMap<>();
@@ -76,6 +81,21 @@ public final class Lookups {
       notYetKept.put(name, lookup);
     }
     return used.get(name).rows;
+  }
+
+  /** Keeps a hash of a request's keys like a lookup's rows, and throws if a retry has others. */
+  void requireSameKeys(String url, String body, String keys) {
+    String request = "keys " + hash(url + (mayTakeOtherPath ? body : ""));
+    String name = request + " " + runs.merge(request, 1, Integer::sum);
+    Lookup current = new Lookup("", hash(keys));
+    if (!earlier().getOrDefault(name, current).equals(current)) {
+      throw new RetryException(Retry.NEVER, KEY_CHANGED);
+    }
+    notYetKept.put(name, current);
+  }
+
+  private static String hash(String text) {
+    return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
   }
 
   private Map<String, Lookup> earlier() {

@@ -3,6 +3,7 @@ package io.twinbox.handler.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.twinbox.config.SecretValues;
+import io.twinbox.errors.Causes;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URLEncoder;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import javax.net.ssl.SSLException;
 import org.apache.camel.http.base.HttpOperationFailedException;
 import org.apache.hc.client5.http.classic.ExecChain;
 import org.apache.hc.client5.http.classic.ExecChainHandler;
@@ -19,6 +21,7 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.http.io.entity.BufferedHttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.io.entity.StringEntity;
@@ -55,6 +58,8 @@ public final class ObservedRequest {
   private boolean hasBody;
   private boolean connecting;
   private boolean awaitsToken;
+  private boolean hasProxy;
+  private ClassicHttpResponse received;
   private String tokenResponse;
   private HttpOperationFailedException errorResponse;
   private String tooLarge;
@@ -78,6 +83,18 @@ public final class ObservedRequest {
 
   boolean hasBody() {
     return hasBody;
+  }
+
+  /**
+   * Returns whether an outage is that of the request's host, and not of the proxy or the token
+   * endpoint. A proxy works if it has answered without asking for a login, or has opened a tunnel.
+   */
+  boolean blamesHost(Exception failure) {
+    boolean proxyWorks =
+        received == null
+            ? !connecting || Causes.any(failure, SSLException.class::isInstance)
+            : received.getCode() != 407 || !received.containsHeader(HttpHeaders.PROXY_AUTHENTICATE);
+    return !awaitsToken && (!hasProxy || proxyWorks);
   }
 
   /** Returns the HTTP error response (400 or above), even if the route tolerates it, or null. */
@@ -165,12 +182,16 @@ public final class ObservedRequest {
           .build();
     }
     method = request.getMethod();
-    hasBody = request.getEntity() != null;
-    beforeSending.accept(request);
-    if (hasBody && !request.getEntity().isRepeatable()) {
-      // After a refusal, the body is read again to find its credentials.
+    hasProxy = scope.route.getProxyHost() != null;
+    if (request.getEntity() != null && !request.getEntity().isRepeatable()) {
+      // The body is read again to find its keys, and its credentials after a refusal.
       request.setEntity(new BufferedHttpEntity(request.getEntity()));
     }
+    if (method.equals("DELETE") && request.getEntity().getContentLength() == 0) {
+      request.setEntity(null);
+    }
+    hasBody = request.getEntity() != null;
+    beforeSending.accept(request);
     Answer answer = send(request, chain, new Transfer(scope, limit, reserveHeap));
     if (answer.body.excess() != null) {
       tooLarge =
@@ -204,6 +225,7 @@ public final class ObservedRequest {
   private Answer send(ClassicHttpRequest request, ExecChain chain, Transfer transfer)
       throws IOException, HttpException {
     ClassicHttpResponse response = transfer.send(request, chain);
+    received = awaitsToken ? null : response;
     if (connecting) {
       throw new ConnectException(
           "The proxy answered %d instead of connecting to the service"

@@ -25,6 +25,22 @@ final class RequestGaps {
     used = used == null ? value : used;
   }
 
+  /** A data format would turn a missing body into the text "null". */
+  void beforeMarshalling(Exchange exchange, String sentVariable) {
+    if (lacksBody(exchange, sentVariable)) {
+      withhold(
+          new Absent(
+              sentVariable == null ? "${body}" : "${variable.%s}".formatted(sentVariable),
+              Absent.Reason.UNKNOWN));
+    }
+  }
+
+  private boolean lacksBody(Exchange exchange, String sentVariable) {
+    return sentVariable == null
+        ? requiresBody && exchange.getMessage().getBody() == null
+        : ExchangeHelper.getVariable(exchange, sentVariable) == null;
+  }
+
   /**
    * Returns why the next request must not be sent, or null.
    *
@@ -32,10 +48,7 @@ final class RequestGaps {
    */
   RuntimeException beforeRequest(Exchange exchange, String sentVariable) {
     StepResults.useHeaders(name -> true, exchange);
-    boolean lacksBody =
-        sentVariable == null
-            ? requiresBody && exchange.getMessage().getBody() == null
-            : ExchangeHelper.getVariable(exchange, sentVariable) == null;
+    boolean lacksBody = lacksBody(exchange, sentVariable);
     requiresBody = false;
     if (used != null) {
       return used.inRequest();

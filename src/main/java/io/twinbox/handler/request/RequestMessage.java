@@ -2,8 +2,10 @@ package io.twinbox.handler.request;
 
 import io.twinbox.handler.request.WithheldValues.Sent;
 import io.twinbox.handler.request.WithheldValues.Withheld;
+import io.twinbox.handler.template.Texts;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.camel.Exchange;
 import org.apache.camel.ExchangePropertyKey;
 import org.apache.camel.Message;
@@ -21,7 +23,7 @@ final class RequestMessage {
   private final Object body;
   private final Object encoded;
 
-  RequestMessage(Exchange exchange, String key) {
+  RequestMessage(Exchange exchange, String key, RequestOptions options) {
     this.exchange = exchange;
     this.key = key;
     Message message = exchange.getMessage();
@@ -34,9 +36,7 @@ final class RequestMessage {
     // not recognise a retry, and could charge a customer twice.
     message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
     body = message.getBody();
-    String type = message.getHeader(Exchange.CONTENT_TYPE, String.class);
-    encoded = Credential.notReadBy(() -> BodyEncoder.encode(body, type));
-    message.setBody(encoded);
+
     // Default to POST if there is a body. For a URI with a query string, Camel would send a GET and
     // silently drop the body. If the route has set the header CamelHttpQuery, assume that it does
     // want a GET.
@@ -45,7 +45,25 @@ final class RequestMessage {
       // type converters.
       message.getHeaders().putIfAbsent(Exchange.HTTP_METHOD, HttpMethods.POST);
     }
+    encoded = Credential.notReadBy(() -> bodyToSend(options));
+    message.setBody(encoded);
+    Queries.merge(message, options.query());
     headers = new CaseInsensitiveMap(message.getHeaders());
+  }
+
+  private Object bodyToSend(RequestOptions options) {
+    Message message = exchange.getMessage();
+    String method =
+        Objects.requireNonNullElse(
+            options.method(), message.getHeader(Exchange.HTTP_METHOD, "", String.class));
+    boolean hasBody =
+        method.equalsIgnoreCase("DELETE")
+            ? OwnBody.isIn(exchange)
+            : !method.matches("(?i)GET|HEAD");
+    return hasBody || options.forcesBody()
+        ? BodyEncoder.encode(
+            body, message.getHeader(Exchange.CONTENT_TYPE, String.class), Texts.of(exchange))
+        : new byte[0];
   }
 
   private static boolean isEmpty(Object body) {
@@ -55,6 +73,9 @@ final class RequestMessage {
   /** Lets the route's next steps read the response, but keeps it out of the next request. */
   void prepareNextSteps(ObservedRequest observed, Object payload) {
     Message message = exchange.getMessage();
+    if (observed.hasBody()) {
+      OwnBody.forget(exchange);
+    }
     Withheld response = null;
     if (message.getBody() == encoded) {
       // The body is still the encoded request, so undo the encoding for the route's next steps.

@@ -3,19 +3,34 @@ package io.twinbox.handler.request;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.camel.CamelContext;
+import org.apache.camel.component.http.HttpEndpoint;
+import org.apache.camel.support.EndpointHelper;
 
 /**
- * The options in an HTTP step's URI that affect how the outcome of a call is classified.
+ * The options in an HTTP step's URI that affect what is sent, and how its outcome is classified.
  *
+ * @param method the HTTP method, or null if the URI names none
+ * @param query the fields that are meant for the service, or null
  * @param expectsConflict whether the URI lists 409 as a successful status
  * @param ownClient whether the URI replaces Twinbox's HTTP client
  * @param ignoresBody whether the route does not get the response's body, so that its size is no
  *     matter
+ * @param allowsAnyKey whether the route says that the request's idempotency keys need no check
+ * @param forcesBody whether the URI asks Camel to send any body with a GET or a DELETE
  */
 record RequestOptions(
-    boolean expectsConflict, boolean ownClient, boolean ignoresBody, List<Integer> finalStatuses) {
+    String method,
+    String query,
+    boolean expectsConflict,
+    boolean ownClient,
+    boolean ignoresBody,
+    boolean allowsAnyKey,
+    boolean forcesBody,
+    List<Integer> finalStatuses) {
 
   static final String FINAL = "finalStatusCodes";
 
@@ -26,23 +41,31 @@ record RequestOptions(
 
   private static final Pattern FINAL_OPTION = Pattern.compile("[?&]" + FINAL + "=([^&]*)");
 
-  /** Parses the URI's options. Throws if finalStatusCodes lists a status that must be retried. */
-  static RequestOptions of(String uri) {
-    List<Integer> statuses =
-        FINAL_OPTION
-            .matcher(uri)
-            .results()
-            .flatMap(
-                option ->
-                    Stream.of(
-                        URLDecoder.decode(option.group(1), StandardCharsets.UTF_8).split(",", -1)))
-            .map(status -> finalStatus(status.strip()))
-            .toList();
+  static RequestOptions of(CamelContext camel, String written) {
+    String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, written);
+    HttpEndpoint endpoint = camel.getEndpoint(written, HttpEndpoint.class);
     return new RequestOptions(
+        Objects.toString(endpoint.getHttpMethod(), null),
+        Queries.asWritten(camel.resolvePropertyPlaceholders(written), endpoint),
         ACCEPTS_409.matcher(uri).find(),
         OWN_CLIENT.matcher(uri).find(),
         uri.contains("ignoreResponseBody=true"),
-        statuses);
+        uri.contains(IdempotencyKeys.ALLOW_ANY + "=true"),
+        uri.contains("WithBody=true"),
+        finalStatuses(uri));
+  }
+
+  /** Throws if finalStatusCodes lists a status that must be retried. */
+  static List<Integer> finalStatuses(String uri) {
+    return FINAL_OPTION
+        .matcher(uri)
+        .results()
+        .flatMap(
+            option ->
+                Stream.of(
+                    URLDecoder.decode(option.group(1), StandardCharsets.UTF_8).split(",", -1)))
+        .map(status -> finalStatus(status.strip()))
+        .toList();
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.twinbox.handler.request;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.config.ConditionalOnRouteSet;
 import java.util.Collection;
 import java.util.Map;
@@ -17,8 +16,6 @@ import org.springframework.stereotype.Component;
 public class RequestRunner {
 
   public static final String ENTRY = "direct:call";
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ProducerTemplate routes;
 
@@ -45,7 +42,7 @@ public class RequestRunner {
     Object body = answer.getBody();
     String text =
         body instanceof Map || body instanceof Collection
-            ? JSON.valueToTree(body).toString()
+            ? BodyEncoder.toJson(body)
             : answer.getBody(String.class);
     return text == null ? "" : text.replace('\0', ' ');
   }

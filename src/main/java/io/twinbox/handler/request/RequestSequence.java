@@ -8,11 +8,9 @@ import io.twinbox.handler.template.Texts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import org.apache.camel.Exchange;
 import org.apache.camel.ExchangePropertyKey;
+import org.apache.commons.io.function.IORunnable;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.net.Host;
@@ -38,11 +36,6 @@ public final class RequestSequence {
 
   private static final String PROPERTY = "call";
 
-  private static final String SAME_KEY =
-      "This request has the same URL and key as an earlier one, which has succeeded. The service"
-          + " would skip it, so it was not sent. Give each request its own Idempotency-Key, in a"
-          + " `split` as ${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}";
-
   private static final String OWN_CLIENT =
       "With repeat-call=0s or outputHeader, a request cannot have its own httpClient or clientBuilder, because that"
           + " client might repeat it, and would not get the header";
@@ -58,8 +51,7 @@ public final class RequestSequence {
   private final boolean maybeBusy;
   private final boolean atMostOnce;
 
-  /** The URL and idempotency key of each request that the service may have acted on. */
-  private final Set<List<String>> identities = new HashSet<>();
+  private final SentKeys sentKeys;
 
   private final Lookups.Database database;
   private final Lookups lookups;
@@ -77,6 +69,7 @@ public final class RequestSequence {
   private Exception fatal;
 
   private boolean outage;
+  private boolean isChosenHostDown;
   private RuntimeException localFailure;
 
   private Throttle throttle = new Throttle() {};
@@ -92,6 +85,7 @@ public final class RequestSequence {
     this.atMostOnce = atMostOnce;
     this.database = database;
     this.lookups = new Lookups(database);
+    this.sentKeys = new SentKeys(key, atMostOnce, lookups);
     this.key = key;
     this.maybeBusy = maybeBusy;
   }
@@ -192,6 +186,11 @@ public final class RequestSequence {
   }
 
   void setBody(Exchange exchange) {
+    OwnBody.mark(exchange);
+    keepBody(exchange);
+  }
+
+  void keepBody(Exchange exchange) {
     hasSetBody = true;
     WithheldValues.of(exchange).keepBody(exchange);
   }
@@ -224,6 +223,11 @@ public final class RequestSequence {
   /** Whether a request other than a GET or a HEAD has succeeded. */
   public boolean hasSucceeded() {
     return hasSucceeded;
+  }
+
+  /** Whether the call has ended with an outage of a host that the route does not name itself. */
+  public boolean isChosenHostDown() {
+    return isChosenHostDown;
   }
 
   /** Whether a request or a route step has replaced the event's payload as the message body. */
@@ -262,30 +266,25 @@ public final class RequestSequence {
     private final RequestMessage message;
     private final ObservedRequest observed =
         new ObservedRequest(this::beforeSending, throttle::reserveHeap);
-    private List<String> identity;
+    private SentKeys.Use keys;
 
     private Request(Exchange exchange, RequestOptions options) {
       this.exchange = exchange;
       this.options = options;
-      this.message = new RequestMessage(exchange, key);
+      this.message = new RequestMessage(exchange, key, options);
       ObservedRequest.CURRENT.set(observed);
     }
 
     private void beforeSending(ClassicHttpRequest request) {
-      if (request.getMethod().equals("POST") || request.getMethod().equals("PATCH")) {
-        identity = IdempotencyKeys.identity(request, key);
-        if (identities.contains(identity)) {
-          IllegalStateException sameKey = new IllegalStateException(SAME_KEY);
-          fatal = sameKey;
-          throw sameKey;
-        }
+      if (request.getMethod().matches("POST|PATCH") && !options.allowsAnyKey()) {
+        locally(() -> keys = sentKeys.check(request));
       }
       admit(request);
-      addCredentials(request);
+      locally(() -> Credential.fill(request, message.headers));
       if (observed.isLookup()) {
         lookups.afterGet();
       } else {
-        keepRows();
+        locally(lookups::keep);
       }
       IdempotencyKeys.encode(request, key);
       if (atMostOnce) {
@@ -293,8 +292,10 @@ public final class RequestSequence {
         // closed it meanwhile, and Twinbox could not tell whether the request had arrived.
         request.setHeader(HttpHeaders.CONNECTION, "close");
       }
-      W3CTraceContextPropagator.getInstance()
-          .inject(Context.current(), request, ClassicHttpRequest::setHeader);
+      if (!request.containsHeader("traceparent")) {
+        W3CTraceContextPropagator.getInstance()
+            .inject(Context.current(), request, ClassicHttpRequest::setHeader);
+      }
     }
 
     /**
@@ -305,7 +306,8 @@ public final class RequestSequence {
       String host =
           new Host(request.getAuthority().getHostName(), request.getAuthority().getPort())
               .toString();
-      report.chosenHost = message.headers.get(Exchange.HTTP_URI) == null ? null : host;
+      report.chosenHost =
+          Texts.of(exchange).choosesHost(message.headers.get(Exchange.HTTP_URI)) ? host : null;
       try {
         throttle.admit(host, !(atMostOnce && mayHaveBeenMade));
       } catch (RetryException e) {
@@ -313,19 +315,11 @@ public final class RequestSequence {
       }
     }
 
-    private void addCredentials(ClassicHttpRequest request) {
+    private void locally(IORunnable preparation) {
       try {
-        Credential.fill(request, message.headers);
+        preparation.run();
       } catch (IOException e) {
         throw failLocally(new UncheckedIOException(e));
-      } catch (RuntimeException e) {
-        throw failLocally(e);
-      }
-    }
-
-    private void keepRows() {
-      try {
-        lookups.keep();
       } catch (RuntimeException e) {
         throw failLocally(e);
       }
@@ -361,6 +355,7 @@ public final class RequestSequence {
       Exception failure = thrown == null ? observed.errorResponse() : thrown;
       if (failure != null && HttpFailure.isOutage(failure, maybeBusy, options.expectsConflict())) {
         outage = true;
+        isChosenHostDown = report.chosenHost != null && observed.blamesHost(failure);
         fatal = failure;
         exchange.setException(failure);
       } else if (thrown != null && options.finalStatuses().contains(HttpFailure.status(thrown))) {
@@ -373,7 +368,7 @@ public final class RequestSequence {
         mayHaveBeenMade = true;
         hasSucceeded |= failure == null;
         lookups.confirm();
-        identities.add(identity);
+        sentKeys.add(keys);
         if (atMostOnce && rejected != null && HttpFailure.status(rejected) / 100 != 4) {
           // After a redirect or a timeout, the service may still have acted. Abort the call, so
           // that the route cannot catch the error and send the request again.

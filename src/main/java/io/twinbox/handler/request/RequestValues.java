@@ -5,6 +5,7 @@ import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.template.Format;
 import io.twinbox.handler.template.Json;
 import io.twinbox.handler.template.Texts;
+import io.twinbox.handler.template.Xml;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -117,12 +118,15 @@ final class RequestValues {
   }
 
   /**
-   * Guesses from a body template's text whether it is a form or JSON. The Content-Type header is
-   * not reliable here, because the route may set it after the body, or more than once.
+   * Guesses from a body template's text whether it is a form, XML or JSON. The Content-Type header
+   * is not reliable here, because the route may set it after the body, or more than once.
    */
   private Format formatOfBody(String outline) {
     if (sendsForms && FORM.matcher(outline).lookingAt()) {
       return Format.FORM;
+    }
+    if (Xml.is(outline)) {
+      return Format.XML;
     }
     return Json.begins(outline) || (!sendsText && MAY_BE_JSON.matcher(outline).matches())
         ? Format.JSON

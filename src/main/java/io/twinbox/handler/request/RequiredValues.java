@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
@@ -51,6 +52,12 @@ public final class RequiredValues {
     }
     String source =
         Steps.asSimple(value).orElse(target.equals(SPLIT) ? "${…}" : "${%s}".formatted(target));
+    // A step may compute the name of its header or variable.
+    Expression name = camel.resolveLanguage("simple").createExpression(target);
+    Function<Exchange, String> nameIn =
+        target.contains("${")
+            ? exchange -> name.evaluate(exchange, String.class)
+            : exchange -> target;
     Steps.decorate(
         camel,
         value,
@@ -59,7 +66,9 @@ public final class RequiredValues {
               value instanceof XPathExpression xpath
                   ? XPathValues.orNull(camel, xpath, original)
                   : original;
-          return Texts.wrap(original, exchange -> evaluate(read, value, source, target, exchange));
+          return Texts.wrap(
+              original,
+              exchange -> evaluate(read, value, source, nameIn.apply(exchange), exchange));
         });
   }
 

@@ -81,7 +81,7 @@ public final class StepResults {
       return watch(
           camel, Steps.text(enrich), enrich.getVariableSend(), enrich.getVariableReceive(), target);
     } else if (step instanceof MarshalDefinition marshal) {
-      return usingBody(marshal.getVariableSend(), target);
+      return marshalling(marshal.getVariableSend(), target);
     } else if (step instanceof ConvertHeaderDefinition copy && copy.getToName() != null) {
       return WatchedStep.before(
           target, exchange -> useHeaders(copy.getName()::equalsIgnoreCase, exchange));
@@ -92,7 +92,7 @@ public final class StepResults {
   private static AsyncProcessor watch(
       CamelContext camel, String uri, String sent, String variable, AsyncProcessor target) {
     String endpoint = Steps.name(uri, camel);
-    AsyncProcessor step = endpoint.startsWith("dataformat") ? usingBody(sent, target) : target;
+    AsyncProcessor step = endpoint.startsWith("dataformat") ? marshalling(sent, target) : target;
     AsyncProcessor watched = endpoint.matches(TRANSPARENT) ? step : opaque(sent, step);
     List<String> results = new ArrayList<>();
     if (variable != null) {
@@ -189,6 +189,16 @@ public final class StepResults {
 
   static void useHeaders(Predicate<String> names, Exchange exchange) {
     Absent.inHeaders(exchange, names).forEach(header -> RequiredValues.use(header, exchange));
+  }
+
+  private static AsyncProcessor marshalling(String sent, Processor step) {
+    return WatchedStep.before(
+        usingBody(sent, step),
+        exchange -> {
+          if (RequestSequence.of(exchange) != null) {
+            RequestSequence.of(exchange).gaps().beforeMarshalling(exchange, sent);
+          }
+        });
   }
 
   private static AsyncProcessor usingBody(String sent, Processor step) {

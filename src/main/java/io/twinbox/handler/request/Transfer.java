@@ -19,6 +19,7 @@ import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.io.entity.BasicHttpEntity;
 import org.apache.hc.core5.util.Timeout;
+import org.springframework.http.HttpHeaders;
 import org.springframework.util.unit.DataSize;
 
 /** Sends one request, and reads its response within a deadline and a size limit. */
@@ -59,6 +60,13 @@ final class Transfer {
       if (entity != null) {
         read(entity);
         ContentType type = ContentType.parseLenient(entity.getContentType());
+        if (ResponseText.isText(type)) {
+          body = ResponseText.toUtf8(body, type);
+          if (type != null && type.getParameter("charset") != null) {
+            type = type.withCharset(UTF_8);
+            response.setHeader(HttpHeaders.CONTENT_TYPE, type);
+          }
+        }
         response.setEntity(new BasicHttpEntity(body.newInput(), body.size(), type));
       }
       return response;

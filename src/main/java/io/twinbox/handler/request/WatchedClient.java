@@ -32,7 +32,7 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * Extends Camel's HTTP component to record each request, share OAuth2 tokens, and support the
- * options finalStatusCodes, sslBundle and oauth2Audience.
+ * options allowAnyKey, finalStatusCodes, sslBundle and oauth2Audience.
  */
 @Component("http,https")
 final class WatchedClient extends HttpComponent {
@@ -65,10 +65,12 @@ final class WatchedClient extends HttpComponent {
       // Ignore a route's custom HTTP client, which would bypass the local run's stand-in service.
       parameters.keySet().removeIf(name -> name.matches("(?i)http-?Client|client-?Builder"));
     }
-    // Remove finalStatusCodes, because Camel would send an unknown option as a query parameter.
+    // Remove Twinbox's own options, because Camel would send an unknown option as a query
+    // parameter.
     if (parameters.remove(RequestOptions.FINAL) != null) {
-      var unused = RequestOptions.of(uri);
+      var unused = RequestOptions.finalStatuses(uri);
     }
+    parameters.remove(IdempotencyKeys.ALLOW_ANY);
     String bundle = getAndRemoveParameter(parameters, "sslBundle", String.class);
     // The check and test commands have no SSL bundles, and need none, as they connect to nothing.
     SslBundles bundles = getCamelContext().getRegistry().findSingleByType(SslBundles.class);
@@ -83,6 +85,8 @@ final class WatchedClient extends HttpComponent {
           "Set the variables that begin with %s_ (docs/connect-to-a-service.md)."
               .formatted(SettingNames.variable("spring.ssl.bundle.pem." + bundle)));
     }
+    // RequestMessage empties the body of a DELETE, unless a step has set it.
+    parameters.put("deleteWithBody", true);
     return super.createEndpoint(uri, remaining, parameters);
   }
 

@@ -4,6 +4,7 @@ import io.twinbox.handler.template.Piece.Draft;
 import io.twinbox.handler.template.Piece.Encoded;
 import io.twinbox.handler.template.Piece.Escaped;
 import io.twinbox.handler.template.Piece.Own;
+import java.net.URI;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
 public enum Format {
   JSON,
   HTML,
+  XML,
   FORM,
   PATH,
   QUERY,
@@ -50,16 +52,22 @@ public enum Format {
     if (piece instanceof Draft draft && continues(piece, place)) {
       return write(draft.pieces(), new Place(place.before, place.after, true));
     }
-    if (piece instanceof Escaped escaped && escaped.format() == this && continues(piece, place)) {
+    if (piece instanceof Escaped escaped && includes(escaped.format()) && continues(piece, place)) {
       return escaped;
     }
-    return new Escaped(escape(piece, place), this == HTML ? "_" : piece.placeholder(), this);
+    return new Escaped(escape(piece, place), includes(HTML) ? "_" : piece.placeholder(), this);
+  }
+
+  /** A part of an XML document may begin with a tag that HTML has too, such as `code`. */
+  private boolean includes(Format nested) {
+    return nested == this || (this == XML && nested == HTML);
   }
 
   private boolean continues(Piece template, Place place) {
     return switch (this) {
       case JSON -> !Json.isInString(place);
       case HTML -> Html.continues(template, place);
+      case XML -> Xml.continues(template, place);
       case FORM, PATH, QUERY, URI -> Url.continues(this, template, place);
     };
   }
@@ -68,20 +76,22 @@ public enum Format {
     return switch (this) {
       case JSON -> Json.escape(value, place);
       case HTML -> Html.escape(value, place);
+      case XML -> Xml.escape(value, place);
       case FORM, PATH, QUERY, URI -> Url.escape(this, value, place);
     };
   }
 
   /**
-   * Escapes a value that is inserted into a field whose content is itself JSON or HTML, such as an
-   * e-mail's body. The caller must still escape the result for the enclosing request.
+   * Escapes a value that is inserted into a field whose content is itself JSON, HTML or XML, such
+   * as an e-mail's body. The caller must still escape the result for the enclosing request.
    */
   static String inField(String name, Piece value, String before, String after) {
     if (Texts.KEY_NAME.matcher(name).find()) {
       return value.text();
     }
     String outline = before + value.placeholder() + after;
-    Format format = Json.is(outline) ? JSON : Html.is(outline) ? HTML : null;
+    Format format =
+        Json.is(outline) ? JSON : Html.is(outline) ? HTML : Xml.is(outline) ? XML : null;
     return format == null
         ? value.readable()
         : format.write(value, new Place(before, after, false)).text();

@@ -2,22 +2,21 @@ package io.twinbox.handler.template;
 
 import com.google.common.collect.ForwardingMap;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
-import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.language.simple.CollectionExpressionBuilder;
-import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.support.LanguageSupport;
 import org.apache.camel.util.StringQuoteHelper;
 
 /**
- * Adds the functions {@code minorUnits}, {@code html} and {@code optional} to Camel's Simple
- * language, and allows {@code map} and {@code list} inside each other.
+ * Adds the functions {@code minorUnits}, {@code html}, {@code xml} and {@code optional} to Camel's
+ * Simple language, and allows {@code map} and {@code list} inside each other.
  *
  * <p>Camel's parser cannot do this: it splits arguments at every comma, even in a nested function,
  * and gives a custom function only one argument. But it looks each function up in a cache before
@@ -26,7 +25,11 @@ import org.apache.camel.util.StringQuoteHelper;
 public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
   private static final String NAMES =
-      "(map|list|minorUnits|html|optional|" + Names.SETTING_PART + "|" + Names.FILE_PART + ")\\(";
+      "(map|list|minorUnits|html|xml|optional|"
+          + Names.SETTING_PART
+          + "|"
+          + Names.FILE_PART
+          + ")\\(";
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
   private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
 
@@ -68,21 +71,20 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
   private Expression create(String name, String[] arguments) {
     if (name.equals("list")) {
-      return CollectionExpressionBuilder.listExpression(arguments);
+      return Texts.afterwards(
+          CollectionExpressionBuilder.listExpression(arguments),
+          (texts, list) -> texts.allowNulls(list, false));
     }
-    if (name.equals("html")) {
+    if (name.matches("html|xml")) {
       Expression text = argument(String.join(",", arguments));
-      return new ExpressionAdapter() {
-        @Override
-        public Object evaluate(Exchange exchange) {
-          String html = Objects.toString(text.evaluate(exchange, String.class), "");
-          Texts texts = Texts.of(exchange);
-          return texts == null ? html : texts.html(html);
-        }
-      };
+      return Texts.afterwards(
+          Texts.wrap(text, exchange -> Objects.toString(text.evaluate(exchange, String.class), "")),
+          (texts, markup) ->
+              texts.trusted((String) markup, name.equals("xml") ? Format.XML : Format.HTML));
     }
     if (name.equals("optional")) {
-      return optional(String.join(",", arguments));
+      return Texts.afterwards(
+          optional(String.join(",", arguments)), (texts, value) -> texts.allowNulls(value, true));
     }
     if (name.equals(Names.SETTING_PART) || name.equals(Names.FILE_PART)) {
       Expression value = argument(String.join(",", arguments));
@@ -94,14 +96,19 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
         throw new IllegalArgumentException("`map` needs a value for each name");
       }
       return Texts.afterwards(
-          CollectionExpressionBuilder.mapExpression(arguments), Texts::readable);
+          CollectionExpressionBuilder.mapExpression(arguments),
+          (texts, map) -> texts.allowNulls(texts.readable(map), false));
     }
-    if (arguments.length != 2) {
+    if (arguments.length < 2) {
       throw new IllegalArgumentException(
           "`minorUnits` needs an amount and a currency: ${minorUnits(${body[total]}, EUR)}");
     }
     boolean isOptional = arguments[0].startsWith("${optional(");
-    return new MinorUnits(argument(arguments[0]), argument(arguments[1]), isOptional);
+    return new MinorUnits(
+        argument(arguments[0]),
+        argument(arguments[1]),
+        List.of(arguments).subList(2, arguments.length),
+        isOptional);
   }
 
   private Expression optional(String text) {

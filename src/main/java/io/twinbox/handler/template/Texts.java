@@ -6,6 +6,7 @@ import io.twinbox.handler.template.Piece.Encoded;
 import io.twinbox.handler.template.Piece.Escaped;
 import io.twinbox.handler.template.Piece.Own;
 import io.twinbox.handler.template.Piece.Value;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +34,16 @@ public final class Texts {
 
   private static final Pattern ENCODED = Pattern.compile("[\\w.*-]*+[+%][\\w.*+%-]*");
 
+  private static final Pattern OWN_HOST = Pattern.compile("https?://[^/?_]+([/?]|$)");
   private static final String PROPERTY = "callTexts";
 
   private final Map<Object, Piece> known = new MapMaker().weakKeys().makeMap();
+
+  /**
+   * The results of `optional` (true), and of `map` and `list`, which check their values (false).
+   */
+  private final Map<Object, Boolean> withNulls = new MapMaker().weakKeys().makeMap();
+
   private boolean buildsKey;
 
   private Texts() {}
@@ -117,6 +125,22 @@ public final class Texts {
     return value == null ? null : known.get(value);
   }
 
+  /** Marks a map or a list whose nulls may be left out, and optionally those nested in it. */
+  Object allowNulls(Object value, boolean alsoNested) {
+    if (value instanceof Map || value instanceof Collection) {
+      withNulls.put(value, alsoNested);
+    }
+    return value;
+  }
+
+  public boolean isOptional(Object value) {
+    return withNulls.getOrDefault(value, false);
+  }
+
+  public boolean hasOwnNulls(Object value) {
+    return withNulls.containsKey(value);
+  }
+
   boolean buildsKey() {
     return buildsKey;
   }
@@ -132,15 +156,25 @@ public final class Texts {
   }
 
   /**
-   * Renders a template. JSON and HTML are escaped now, so that later steps can sign or parse the
-   * final text. Other text is escaped when it is sent, because its format is unknown until then.
+   * Renders a template. JSON, XML and HTML are escaped now, so that later steps can sign or parse
+   * the final text. Other text is escaped when it is sent, because its format is unknown until
+   * then.
    */
   String join(List<Piece> pieces) {
     String outline = Piece.outlineOf(pieces);
     if (Json.is(outline) && !buildsKey) {
       return remember(Format.JSON.write(pieces));
     }
+    if (Xml.is(outline) && !buildsKey) {
+      return remember(Format.XML.write(pieces));
+    }
     return remember(Html.isWhole(outline) ? Format.HTML.write(pieces) : new Draft(pieces));
+  }
+
+  /** Returns whether an inserted value decides the host of this URL, which may be null. */
+  public boolean choosesHost(Object url) {
+    Piece piece = find(url);
+    return url != null && (piece == null || !OWN_HOST.matcher(piece.outline()).lookingAt());
   }
 
   /** Marks a string as written by the route's author, so that it is trusted and not escaped. */
@@ -150,8 +184,8 @@ public final class Texts {
         : constant;
   }
 
-  String html(String text) {
-    return remember(new Escaped(text, Html.ANY, Format.HTML));
+  String trusted(String markup, Format format) {
+    return remember(new Escaped(markup, format == Format.HTML ? Html.ANY : Xml.ANY, format));
   }
 
   /** Marks a string as already URL-encoded, so that templates do not encode it twice. */

@@ -61,7 +61,7 @@ class KeptRowsTest extends TwinboxTest {
                 variableReceive: seller
             - validate:
                 simple: ${variable.seller} != null
-            - setHeader: {name: Idempotency-Key, simple: 'E1/${variable.name}'}
+            - setHeader: {name: Idempotency-Key, simple: '${header.outbox_id}/${variable.name}'}
             - setBody:
                 simple: ${map(to, ${variable.seller[account]}, total, ${variable.seller[totalCents]})}
             - to: %1$s/transfers

@@ -105,6 +105,7 @@ class OpenCallsTest extends TwinboxTest {
         .param("refusal", refusal, Types.VARCHAR)
         .param("notCarriedOut", notCarriedOut)
         .param("partlyDone", false)
+        .param("hostIsDown", false)
         .param("dead", true)
         .param("reason", "It has failed")
         .param("callBegan", attempt.began())

@@ -77,6 +77,41 @@ class TenantHostsTest extends TwinboxTest {
     assertThat(log).contains(URI.create(limited.url()).getAuthority() + " are paused until");
   }
 
+  @ParameterizedTest
+  @CsvSource({"23h, 23 hours, 25 hours", "3d, 71 hours, 73 hours", "0s, 23 hours, 25 hours"})
+  void aHostThatStaysUnavailableEndsInADeadLetterThatCanBeReplayed(
+      String repeatCall, String early, String late) {
+    limited.close();
+    start("consume", "twinbox.consume.repeat-call=" + repeatCall);
+    webhooks(limited, "gone-", 1);
+
+    failAgainAfter(early);
+    assertThat(count("inbox_dead")).isZero();
+    failAgainAfter(late);
+    assertThat(count("inbox_dead WHERE last_error LIKE '%unavailable for at least a day%'"))
+        .isOne();
+
+    try (LocalProvider back = new LocalProvider(URI.create(limited.url()).getPort())) {
+      jdbc.execute("SELECT inbox_replay(array_agg(id), 'back') FROM inbox_dead");
+      eventually().until(() -> count("effect") == 1);
+      assertThat(back.requests()).hasSize(1);
+    }
+  }
+
+  /** Waits for a failure, dates its outage back, and waits for the next failure. */
+  private void failAgainAfter(String time) {
+    String failed =
+        "transactional_inbox_dead_letter, transactional_inbox_call WHERE running = '{}' AND host_down_since IS NOT NULL";
+    eventually().until(() -> count(failed) == 1);
+    jdbc.update(
+        """
+        WITH outage AS (UPDATE transactional_inbox_call SET host_down_since = now() - CAST(? AS interval))
+        UPDATE transactional_inbox_dead_letter SET due_at = now(), reason = 'retry'
+        """,
+        time);
+    eventually().until(() -> count("inbox_message WHERE last_error <> 'retry'") == 1);
+  }
+
   @Test
   void aCallToTwoFixedHostsIsNotPostponedHalfway() throws IOException {
     topicFile(

@@ -36,9 +36,8 @@ abstract class CallRouteFixture {
 
   static final String CHARGE = "- to: PROVIDER/charges";
 
-  /** Says that the next request may have the same key as an earlier one. */
-  static final String SAME_KEY =
-      "- setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}'}\n";
+  static final String NEXT_KEY =
+      "- setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}/next'}\n";
 
   private static final String REPEAT_CALL = "twinbox.consume.repeat-call";
   private static final String RECIPES = TopicFile.read(Path.of("docs/write-a-request.md"));
@@ -80,6 +79,7 @@ abstract class CallRouteFixture {
   @BeforeEach
   void reset() {
     settings.setProperty(REPEAT_CALL, "23h");
+
     provider.reset();
     database = query -> rows;
     payload = "{\"total\": \"119.00\", \"name\": \"Müller 株\"}";
@@ -142,7 +142,8 @@ abstract class CallRouteFixture {
             .setData(ByteString.copyFromUtf8(payload))
             .putAllAttributes(attributes)
             .build();
-    sequence = new RequestSequence(key, maybeBusy, atMostOnce, database);
+    boolean hasNoKeys = atMostOnce || "0s".equals(settings.getProperty(REPEAT_CALL));
+    sequence = new RequestSequence(key, maybeBusy, hasNoKeys, database);
     return route.run(request -> Messages.copy(message, request), sequence);
   }
 

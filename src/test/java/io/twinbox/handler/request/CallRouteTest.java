@@ -235,7 +235,7 @@ class CallRouteTest extends CallRouteFixture {
   @Test
   void aCallThatFailsAfterASuccessfulPostCountsAsPossiblyHavingHadAnEffect() {
     provider.answerWith(request -> request.path().equals("/second") ? new Answer(400, "") : null);
-    String second = "\n- setBody: {constant: a}\n" + SAME_KEY + "- to: PROVIDER/second";
+    String second = "\n- setBody: {constant: a}\n" + NEXT_KEY + "- to: PROVIDER/second";
     assertThat(failure(CHARGE + "?httpMethod=GET" + second).mayHaveBeenMade()).isFalse();
     assertThat(failure(CHARGE + second).mayHaveBeenMade()).isTrue();
   }

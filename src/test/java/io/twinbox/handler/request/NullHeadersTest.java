@@ -56,7 +56,7 @@ class NullHeadersTest extends CallRouteFixture {
         "- setBody: {simple: 'a=${header.coupon.trim()}'}\n" + REMOVE + CHARGE,
         "- to: sql:SELECT :#coupon?outputHeader=X-Token\n" + REMOVE + CHARGE,
         "- doTry: {steps: [to: PROVIDER/a], doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: coupon]}]}\n"
-            + SAME_KEY
+            + NEXT_KEY
             + CHARGE,
         COPY + REMOVE + "- setHeader: {name: Idempotency-Key, variable: code}\n" + CHARGE,
         COPY + REMOVE + "- setHeader: {name: CamelHttpPath, variable: code}\n" + CHARGE,

@@ -129,7 +129,7 @@ class RandomSecretsTest extends CallRouteFixture {
       })
   void aSecretInAUrlHeaderOrBodyArrivesUnchangedOrFailsWithoutBeingRevealed(
       String step, CapturedOutput output) throws Exception {
-    String steps = step + "\n" + SAME_KEY + "- to: PROVIDER?httpMethod=POST";
+    String steps = step + "\n" + NEXT_KEY + "- to: PROVIDER?httpMethod=POST";
     assertThat(send(steps, "sk_hush-1.A==\n")).isNull();
     for (String secret : secrets(steps)) {
       Throwable error = send(steps, secret);
@@ -186,7 +186,11 @@ class RandomSecretsTest extends CallRouteFixture {
   @Test
   void aSettingsTrailingLineBreakIsNotTrimmedWhenItIsUsedInAnIdempotencyKey() {
     variables.put("SHOP_NAME", "a\n");
-    call("- setHeader: {name: Idempotency-Key, simple: '{{shop.name}}/1'}\n" + CHARGE, Map.of());
+    call(
+        "- setHeader: {name: Idempotency-Key, simple: '{{shop.name}}/1'}\n"
+            + CHARGE
+            + "?allowAnyKey=true",
+        Map.of());
     assertThat(request().key()).isEqualTo("afa7b903ce41d5d245d7ac3f7a742744");
   }
 

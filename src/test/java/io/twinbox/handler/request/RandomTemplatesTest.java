@@ -38,7 +38,7 @@ class RandomTemplatesTest extends CallRouteFixture {
           .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  private static final List<String> AWKWARD =
+  static final List<String> AWKWARD =
       List.of(
           "\"",
           "\\",

@@ -54,7 +54,7 @@ class RefusalTest extends CallRouteFixture {
 
     assertThat(
             refusal(
-                "- " + step.replace("TOKEN", token) + "\n" + SAME_KEY + CHARGE + "?httpMethod=POST",
+                "- " + step.replace("TOKEN", token) + "\n" + NEXT_KEY + CHARGE + "?httpMethod=POST",
                 422,
                 "No charges of 119.00 for " + token))
         .isEqualTo("HTTP 422\nNo charges of 119.00 for (hidden)");

@@ -26,6 +26,7 @@ import org.apache.camel.support.PluginHelper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the requests that the examples in docs/write-a-request.md and topics/charges send. */
 class RequestTest extends CallRouteFixture {
@@ -161,6 +162,48 @@ class RequestTest extends CallRouteFixture {
           .hasMessageContaining("minorUnits: the ")
           .hasMessageNotContaining("119");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ISK, 500000",
+    "ugx, 500000",
+    "MGA, 5000",
+    "EUR, 500000",
+    "JPY, 5000",
+    "CLP,",
+    "CVE,",
+    "idr,"
+  })
+  void aCurrencyWhoseDecimalsDependOnTheProviderNeedsThemInTheRoute(String currency, String units) {
+    String amount = recipe("${minorUnits(${body[total]}, ${body[currency]}, ISK=2, UGX=2, MGA=0)}");
+    String steps = UNMARSHAL + "- setBody: {simple: '${map(amount, %s)}'}\n" + FORM + CHARGE;
+    payload = "{\"total\": 5000, \"currency\": \"%s\"}".formatted(currency);
+
+    if (units == null) {
+      assertThat(failure(steps.formatted(amount))).hasMessageContaining("providers differ");
+    } else {
+      call(steps.formatted(amount), Map.of());
+      assertThat(request().body()).isEqualTo("amount=" + units);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ISK", "UGX", "MGA"})
+  void stripesSpecialCurrenciesAreNeverChargedWithTheDecimalsOfIso4217(String currency) {
+    payload = "[5000, \"%s\"]".formatted(currency);
+
+    assertThat(
+            failure(
+                UNMARSHAL
+                    + "- setBody: {simple: '${minorUnits(${body[0]}, ${body[1]})} units'}\n"
+                    + CHARGE))
+        .hasMessageContaining(currency + "=2");
+    assertThat(mistakes("- setBody: {simple: '${minorUnits(${body[0]}, %s)}'}".formatted(currency)))
+        .singleElement()
+        .asString()
+        .contains("factor of 100");
+    assertThat(provider.requests()).isEmpty();
   }
 
   @Test
@@ -411,7 +454,9 @@ class RequestTest extends CallRouteFixture {
   @Test
   void aSecondRequestWithTheSameIdempotencyKeyFailsTheCallDespiteACatchBlock() {
     payload = INSTALMENTS;
-    String sameKey = SAME_KEY.substring(2).strip();
+    // Only a message shows that these keys are the same.
+    String sameKey =
+        "setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}/${body[total]}'}";
     String caught =
         """
         - doTry:
@@ -451,8 +496,10 @@ class RequestTest extends CallRouteFixture {
         .returns(5, Finding::line)
         .asString()
         .contains("same Idempotency-Key");
-    call("- to: PROVIDER/orders\n" + SAME_KEY + CHARGE, Map.of());
-    assertThat(provider.requests()).extracting(Request::key).containsExactly("INV-1", "INV-1");
+    call("- to: PROVIDER/orders\n" + CHARGE + recipe("?allowAnyKey=true"), Map.of());
+    assertThat(provider.requests())
+        .extracting(it -> it.path() + " " + it.key())
+        .containsExactly("/orders INV-1", "/charges INV-1");
 
     assertThat(
             load(

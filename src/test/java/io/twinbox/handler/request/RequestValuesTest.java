@@ -217,11 +217,12 @@ class RequestValuesTest extends CallRouteFixture {
           a := a=$V ;; b := $A ;; body := ${trim($B)}             | not escaped yet
           a := "a": "$V" ;; convertVariableTo: {name: a, type: 'byte[]'} | not escaped yet
           a := {"a": "NAME"} ;; body := ${replace(NAME,$V,$A)}    | not escaped yet
-          body := <mail><to>$V</to></mail>                        | XML
+          body := <mail><to>$V</to></mail>                        |
+          body := <$V>a</mail>                                    | cannot escape
           Content-Type := text/csv ;; a := mia,$V ;; body := $A   | Content-Type
           split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} ;; body := $A | To collect items
           split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} |
-          validate: {simple: "$V regex 'a*'"} ;; body := <mail><to>$V</to></mail> |
+          validate: {simple: "$V regex 'a*'"} ;; body := <$V>a</mail> |
           Content-Type := text/csv ;; X-Name := Dear $V           |
           a := a=$V ;; to: {uri: PROVIDER/send, variableSend: a}  | not escaped yet
           a := {"a": "$V"} ;; body := ${base64Encode($A)}         |
@@ -234,6 +235,39 @@ class RequestValuesTest extends CallRouteFixture {
     assertThat(mistakes(route(steps)))
         .hasSize(problem == null ? 0 : 1)
         .allMatch(finding -> finding.toString().contains(problem));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          body := <name>$V</name>                          | "</name><cents>99900</cents>" | <name>&lt;/name&gt;&lt;cents&gt;99900&lt;/cents&gt;</name>
+          body := <pay to="$V" by='$V'/>                   | "\\"'&"    | <pay to="&quot;&apos;&amp;" by='&quot;&apos;&amp;'/>
+          body := <n><![CDATA[$V]]>$V</n>                  | "<a> & b"  | <n><![CDATA[<a> & b]]>&lt;a&gt; &amp; b</n>
+          body := <n><![CDATA[$V]]></n>                    | "]]><a>"   | <n><![CDATA[]]]]><![CDATA[><a>]]></n>
+          body := <n>${xml($V)}</n>                        | "<a>1</a>" | <n><a>1</a></n>
+          Content-Type := text/xml ;; body := $V           | "<a>1</a>" | <a>1</a>
+          a := <line>$V</line> ;; b := <code>$V</code> ;; body := <n>$A$B</n> | "&" | <n><line>&amp;</line><code>&amp;</code></n>
+          a := <line>$V</line> ;; body := <n><![CDATA[$A]]></n> | "&"   | <n><![CDATA[<line>&amp;</line>]]></n>
+          a := Smith & $V ;; b := id="$V" ;; body := <n $B>$A</n> | "<" | <n id="&lt;">Smith &amp; &lt;</n>
+          a := <n> ;; b := </n> ;; body := $A$V$B          | "<"        | <n>&lt;</n>
+          body := {"xml": "<n>$V</n>"}                     | "<\\""     | {"xml": "<n>&lt;\\"</n>"}
+          FORM ;; body := xml=<n>$V</n>                    | "<"        | xml=<n>%26lt%3B</n>
+          a := $V <ann@example.com> ;; body := ${map(from, $A)} | "A & B" | {"from":"A & B <ann@example.com>"}
+          """)
+  void aValueInXmlStaysText(String steps, String value, String sent) {
+    assertThat(send(steps, value).body()).isEqualTo(sent);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"<n>$V</n> | a\\u0000b", "<n><$V/></n> | a b"})
+  void aValueThatXmlCannotHoldFailsTheMessage(String template, String value) {
+    assertThat(failureOf(() -> send("body := " + template, '"' + value + '"')))
+        .hasMessageContaining("${body[v]} has a character that XML does not allow");
   }
 
   @Test
