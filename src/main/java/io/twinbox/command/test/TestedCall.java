@@ -106,7 +106,11 @@ final class TestedCall {
                 ? ""
                 : EntityUtils.toString(request.getEntity(), StandardCharsets.UTF_8)));
     ClassicHttpResponse answer = new BasicClassicHttpResponse(response.status);
-    response.headers.forEach(answer::setHeader);
+    // The test's response is text already, whatever charset its Content-Type names.
+    response.headers.forEach(
+        (name, value) ->
+            answer.setHeader(
+                name, value.replaceFirst("(?i)(; *charset=)(?!utf-8)[^;]*", "$1UTF-8")));
     answer.setEntity(new StringEntity(response.body, ContentType.APPLICATION_JSON));
     return answer;
   }

@@ -234,7 +234,7 @@ public final class CallKeys {
     remove("CamelHttp*");
     if (!method.matches("(?i)GET|HEAD")) {
       values.put(KEY, EVENT);
-      values.remove(variable == null ? SENT + "body" : "");
+      values.remove(SENT + "body");
     }
   }
 }

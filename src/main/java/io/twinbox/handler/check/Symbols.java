@@ -28,15 +28,15 @@ final class Symbols {
 
   private static final Pattern CHANGING =
       Pattern.compile(
-          "^(\\w+:)?(uuid|random|exchangeId|id$|messageId|messageTimestamp|thread(Id|Name)|host[nN]ame)"
-              + "|^date(-with-timezone)?:(now|millis|exchangeCreated)|\\b(get)?(?i:exchangeId)$"
+          "^(string:|long:)?(uuid|random|exchangeId|id$|messageId|messageTimestamp|thread(Id|Name)|host[nN]ame)"
+              + "|^date(-with-timezone)?:(now|millis|exchangeCreated)|^exchange\\.(getE|e)xchangeId"
               + "|env[.:](HOSTNAME|POD_NAME)|CamelCorrelationId|CamelGooglePubsub(MessageId|PublishTime)"
               + "|\\bjava\\..*\\b(random\\w*|now|currentTimeMillis|nanoTime)\\b");
 
   /** Matches a column of a lookup that is random or has the time. Group 1 is its name. */
   private static final Pattern CHANGING_COLUMN =
       Pattern.compile(
-          "(?is)\\b(?:(?:gen_random_\\w+|uuid_generate_v[14]\\w*|uuidv[47]|random|now|\\w+_timestamp(?<!to_timestamp))\\s*\\(|current_(?:date|time))"
+          "(?is)\\b(?:(?:gen_random_\\w+|uuid_generate_v[14]\\w*|uuidv[47]|random|now|clock_timestamp)\\s*\\(|current_(?:date|time|timestamp)\\b)"
               + ".*?(?:\\bAS\\s+\"?(\\w+)\"?\\s*(?:,|\\z)|\\z)");
 
   private static final Pattern INNERMOST = Pattern.compile(Names.START + "([^{}]*)}");

@@ -37,7 +37,7 @@ public final class BodyEncoder {
   }
 
   /** Writes a map or a list as JSON or a form, and text in the charset that it declares. */
-  static Object encode(Object body, String contentType, Texts texts) {
+  static Object encode(Object body, String contentType) {
     ContentType type = ContentType.parseLenient(contentType);
     Charset declared = type == null ? null : type.getCharset();
     if (!(body instanceof Map || body instanceof Collection)) {
@@ -48,7 +48,6 @@ public final class BodyEncoder {
     if (!isForm(contentType)) {
       return encode(toJson(body), declared);
     }
-    requireValues(body, texts);
     Charset charset = declared == null ? UTF_8 : declared;
     StringJoiner form = new StringJoiner("&");
     fields(body)
@@ -84,7 +83,7 @@ public final class BodyEncoder {
   }
 
   /** A form cannot say null, and without its amount, a refund is usually a full one. */
-  private static void requireValues(Object body, Texts texts) {
+  static void requireValues(Object body, Texts texts) {
     Collection<?> values =
         body instanceof Map<?, ?> map
             ? map.values()

@@ -121,7 +121,7 @@ public final class LookupStep implements Processor {
     exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
     if (step.getVariableReceive() == null) {
       exchange.getMessage().setBody(result);
-      RequestSequence.of(exchange).gaps().requireBody(true);
+      RequestSequence.of(exchange).gaps().requireBody("${body}");
     } else {
       ExchangeHelper.setVariable(exchange, step.getVariableReceive(), result);
     }

@@ -17,8 +17,12 @@ final class RequestGaps {
   /** Whether the body comes from data. If that is null, Camel would send a GET instead. */
   private boolean requiresBody;
 
-  void requireBody(boolean isRequired) {
-    requiresBody = isRequired;
+  private boolean allowsNull;
+
+  /** Notes the expression that has set the body. */
+  void requireBody(String source) {
+    requiresBody = !source.equals("${null}");
+    allowsNull = Absent.isIntended(source);
   }
 
   void withhold(Absent value) {
@@ -27,11 +31,9 @@ final class RequestGaps {
 
   /** A data format would turn a missing body into the text "null". */
   void beforeMarshalling(Exchange exchange, String sentVariable) {
-    if (lacksBody(exchange, sentVariable)) {
-      withhold(
-          new Absent(
-              sentVariable == null ? "${body}" : "${variable.%s}".formatted(sentVariable),
-              Absent.Reason.UNKNOWN));
+    if (lacksBody(exchange, sentVariable) && (sentVariable != null || !allowsNull)) {
+      String name = sentVariable == null ? Assignments.BODY : "variable." + sentVariable;
+      RequiredValues.use(Absent.storedIn(name, "${%s}".formatted(name), exchange), exchange);
     }
   }
 

@@ -56,14 +56,16 @@ final class RequestMessage {
     String method =
         Objects.requireNonNullElse(
             options.method(), message.getHeader(Exchange.HTTP_METHOD, "", String.class));
-    boolean hasBody =
-        method.equalsIgnoreCase("DELETE")
-            ? OwnBody.isIn(exchange)
-            : !method.matches("(?i)GET|HEAD");
-    return hasBody || options.forcesBody()
-        ? BodyEncoder.encode(
-            body, message.getHeader(Exchange.CONTENT_TYPE, String.class), Texts.of(exchange))
-        : new byte[0];
+    String type = message.getHeader(Exchange.CONTENT_TYPE, String.class);
+    if (method.equalsIgnoreCase("DELETE")
+        && !OwnBody.isIn(exchange)
+        && !options.deletesWithBody()) {
+      return new byte[0];
+    }
+    if (BodyEncoder.isForm(type) && !method.matches("(?i)GET|HEAD")) {
+      BodyEncoder.requireValues(body, Texts.of(exchange));
+    }
+    return BodyEncoder.encode(body, type);
   }
 
   private static boolean isEmpty(Object body) {

@@ -108,7 +108,7 @@ public final class RequiredValues {
     if (target.equals(Assignments.BODY)) {
       exchange.removeProperty(Absent.property(target));
       if (call != null) {
-        call.gaps().requireBody(!source.equals("${null}"));
+        call.gaps().requireBody(source);
       }
     }
     if (target.equals(SPLIT)) {

@@ -24,7 +24,12 @@ final class ResponseText {
     BOMInputStream in =
         BOMInputStream.builder()
             .setInputStream(body.newInput())
-            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .setByteOrderMarks(
+                ByteOrderMark.UTF_8,
+                ByteOrderMark.UTF_16LE,
+                ByteOrderMark.UTF_16BE,
+                ByteOrderMark.UTF_32LE,
+                ByteOrderMark.UTF_32BE)
             .get();
     ByteString bytes = body.substring(in.hasBOM() ? in.getBOM().length() : 0);
     Charset named =

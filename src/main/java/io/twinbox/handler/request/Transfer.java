@@ -62,7 +62,9 @@ final class Transfer {
         ContentType type = ContentType.parseLenient(entity.getContentType());
         if (ResponseText.isText(type)) {
           body = ResponseText.toUtf8(body, type);
-          if (type != null && type.getParameter("charset") != null) {
+          if (type != null
+              && type.getParameter("charset") != null
+              && !UTF_8.equals(type.getCharset())) {
             type = type.withCharset(UTF_8);
             response.setHeader(HttpHeaders.CONTENT_TYPE, type);
           }

@@ -28,7 +28,8 @@ public enum Format {
   record Place(String before, String after, boolean isNested) {}
 
   Escaped write(List<Piece> pieces) {
-    return write(pieces, new Place("", "", false));
+    Escaped whole = write(pieces, new Place("", "", false));
+    return this == XML ? new Escaped(whole.text(), Xml.shorten(whole.outline()), XML) : whole;
   }
 
   Escaped write(List<Piece> pieces, Place around) {
@@ -91,7 +92,7 @@ public enum Format {
     }
     String outline = before + value.placeholder() + after;
     Format format =
-        Json.is(outline) ? JSON : Html.is(outline) ? HTML : Xml.is(outline) ? XML : null;
+        Json.is(outline) ? JSON : Xml.is(outline) ? XML : Html.is(outline) ? HTML : null;
     return format == null
         ? value.readable()
         : format.write(value, new Place(before, after, false)).text();

@@ -7,7 +7,10 @@ import java.nio.charset.Charset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Escapes the values in an XML template, which begins with a tag that is not one of HTML. */
+/**
+ * Escapes the values in an XML template, which begins with a tag that is not one of HTML, and
+ * closes an element.
+ */
 public final class Xml {
   /** The placeholder for trusted XML when a template's structure is analysed. */
   static final String ANY = "<_/>";
@@ -19,6 +22,7 @@ public final class Xml {
   private static final String TAG =
       "<(\\?xml|!--|!\\[CDATA\\[|!DOCTYPE|_/>|/?\\p{L}[\\p{L}\\w:.-]*(\\s|/?>))";
   private static final Pattern START = Pattern.compile("[\\s_]*" + TAG);
+  private static final Pattern END = Pattern.compile("</|/>|]]>");
   private static final Pattern MARKUP = Pattern.compile(TAG + "|&#?\\w+;");
   private static final Pattern CLOSED = Pattern.compile("(?s)<!\\[CDATA\\[.*?]]>|<!--.*?-->");
 
@@ -42,7 +46,15 @@ public final class Xml {
   private Xml() {}
 
   public static boolean is(String outline) {
-    return START.matcher(outline).lookingAt() && !Html.is(outline);
+    boolean hasCdata = outline.contains("<![CDATA[") && !outline.matches("(?is).*<html\\b.*");
+    return START.matcher(outline).lookingAt()
+        && END.matcher(outline).find()
+        && (hasCdata || !Html.is(outline));
+  }
+
+  /** Shortens a complete fragment, which a loop would otherwise parse again for each new value. */
+  static String shorten(String outline) {
+    return position(outline) == Position.TEXT ? ANY : outline;
   }
 
   /** Returns the charset that a document declares, or null. */
@@ -51,8 +63,8 @@ public final class Xml {
     return declaration.lookingAt() ? Charset.forName(declaration.group(1)) : null;
   }
 
-  private static Position position(Place place) {
-    String open = CLOSED.matcher(place.before()).replaceAll("");
+  private static Position position(String before) {
+    String open = CLOSED.matcher(before).replaceAll("");
     Matcher tag = OPEN_TAG.matcher(open);
     if (open.contains("<![CDATA[")) {
       return Position.CDATA;
@@ -62,14 +74,14 @@ public final class Xml {
 
   /** Returns whether a nested template is markup, rather than the text of a value. */
   static boolean continues(Piece template, Place place) {
-    Position position = position(place);
+    Position position = position(place.before());
     return position == Position.TAG
         || (position == Position.TEXT && MARKUP.matcher(template.outline()).find());
   }
 
   static String escape(Piece piece, Place place) {
     String value = piece.readable();
-    Position position = position(place);
+    Position position = position(place.before());
     if (FORBIDDEN.matcher(value).find()
         || (position == Position.TAG && !value.matches("[\\p{L}\\w:.-]*"))) {
       throw new IllegalArgumentException(

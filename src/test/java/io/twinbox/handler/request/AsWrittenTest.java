@@ -56,6 +56,7 @@ class AsWrittenTest extends CallRouteFixture {
           setHeader: {name: CamelHttpPath, constant: '/b?t=x'} ;; $DELETE&a=1 | DELETE /a/b?t=x&a=1
           $FORM ;; setBody: {simple: '${optional(${body})}'} ;; $POST | POST /a charge=ch_1
           $FORM ;; setBody: {simple: '${map(a, 1, b, ${optional(${body[amount]})}, c, ${optional(${body[lines]})})}'} ;; $POST | POST /a a=1
+          setBody: {simple: '${optional(${body[amount]})}'} ;; marshal: {json: {}} ;; $POST | POST /a null
           setBody: {simple: '${body[lines]}'} ;; $POST               | POST /a [{"tax":null}]
           setHeader: {name: Content-Type, constant: 'application/x-www-form-urlencoded; charset=ISO-8859-1'} ;; setBody: {simple: '${map(a, ü)}'} ;; $POST | POST /a a=%FC
           """)

@@ -219,6 +219,7 @@ class RequestValuesTest extends CallRouteFixture {
           a := {"a": "NAME"} ;; body := ${replace(NAME,$V,$A)}    | not escaped yet
           body := <mail><to>$V</to></mail>                        |
           body := <$V>a</mail>                                    | cannot escape
+          body := <Action required> $V                            | cannot escape
           Content-Type := text/csv ;; a := mia,$V ;; body := $A   | Content-Type
           split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} ;; body := $A | To collect items
           split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} |
@@ -247,6 +248,8 @@ class RequestValuesTest extends CallRouteFixture {
           body := <pay to="$V" by='$V'/>                   | "\\"'&"    | <pay to="&quot;&apos;&amp;" by='&quot;&apos;&amp;'/>
           body := <n><![CDATA[$V]]>$V</n>                  | "<a> & b"  | <n><![CDATA[<a> & b]]>&lt;a&gt; &amp; b</n>
           body := <n><![CDATA[$V]]></n>                    | "]]><a>"   | <n><![CDATA[]]]]><![CDATA[><a>]]></n>
+          body := <article><![CDATA[$V]]></article>        | "&"        | <article><![CDATA[&]]></article>
+          a := <n><![CDATA[ ;; body := $A$V]]></n>          | "&"        | <n><![CDATA[&]]></n>
           body := <n>${xml($V)}</n>                        | "<a>1</a>" | <n><a>1</a></n>
           Content-Type := text/xml ;; body := $V           | "<a>1</a>" | <a>1</a>
           a := <line>$V</line> ;; b := <code>$V</code> ;; body := <n>$A$B</n> | "&" | <n><line>&amp;</line><code>&amp;</code></n>
