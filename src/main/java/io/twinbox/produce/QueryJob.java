@@ -1,5 +1,6 @@
 package io.twinbox.produce;
 
+import com.google.cloud.RetryOption;
 import com.google.cloud.bigquery.BigQuery;
 import com.google.cloud.bigquery.BigQueryError;
 import com.google.cloud.bigquery.BigQueryException;
@@ -9,8 +10,10 @@ import com.google.cloud.bigquery.Job;
 import com.google.cloud.bigquery.JobId;
 import com.google.cloud.bigquery.JobInfo;
 import com.google.cloud.bigquery.JobStatistics.QueryStatistics;
+import com.google.cloud.bigquery.JobStatus;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import com.google.cloud.bigquery.TableId;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,6 +27,12 @@ public final class QueryJob {
       "BigQuery hides the byte count of this query, as it does for tables with row-level security."
           + " Rows are missing without an error unless a row access policy grants all of them to"
           + " this service account. See docs/query.md.";
+
+  /**
+   * How long to wait beyond a job's timeout, which BigQuery only attempts to enforce. It exceeds
+   * the client's 3 seconds between polls, so that the wait never ends early.
+   */
+  private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final BigQuery bigQuery;
   private final String file;
@@ -77,12 +86,15 @@ public final class QueryJob {
   /** Runs the query to completion. Returns the bytes billed, or null if BigQuery hides them. */
   public Long run(Consumer<String> warning) throws InterruptedException {
     try {
-      var limited = query.toBuilder().setJobTimeoutMs(timeoutMillis.getAsLong());
-      Job job = bigQuery.create(JobInfo.of(id, limited.build()));
+      long timeout = timeoutMillis.getAsLong();
+      Job job = bigQuery.create(JobInfo.of(id, query.toBuilder().setJobTimeoutMs(timeout).build()));
       accepted = true;
-      done = job.waitFor();
+      done = job.waitFor(RetryOption.totalTimeoutDuration(GRACE.plusMillis(timeout)));
       if (done == null) {
         throw new BigQueryException(404, "the BigQuery job " + id.getJob() + " was not found");
+      } else if (!JobStatus.State.DONE.equals(done.getStatus().getState())) {
+        job.cancel();
+        throw new BigQueryException(408, "Job timed out, so Twinbox has cancelled " + id.getJob());
       }
     } catch (BigQueryException e) {
       throw explanation.apply(e);

@@ -84,7 +84,7 @@ public final class QueryRunner {
     }
   }
 
-  /** Returns how long a job that starts now may take. BigQuery cancels it after that. */
+  /** Returns how long a job that starts now may take. It is cancelled after that. */
   private long millisLeft() {
     Duration left = deadline == null ? TIMEOUT : Duration.between(Instant.now(), deadline);
     return Math.max(1, Math.min(left.toMillis() + 1, TIMEOUT.toMillis()));

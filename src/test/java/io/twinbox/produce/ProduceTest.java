@@ -2,18 +2,25 @@ package io.twinbox.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.cloud.bigquery.QueryJobConfiguration;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.local.bigquery.Faults.Call;
 import io.twinbox.testing.Patience;
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.env.Environment;
 
 class ProduceTest extends ProduceFixture {
 
@@ -373,6 +380,32 @@ class ProduceTest extends ProduceFixture {
     }
     jdbc.execute("DROP FUNCTION pause CASCADE");
     assertThat(queued()).containsExactlyInAnyOrder("0", "1");
+  }
+
+  @Test
+  void aJobThatOutlastsItsDeadlineIsCancelled() {
+    Environment settings =
+        TopicSettings.with(twinbox.getEnvironment(), Map.of(QueryRunner.DEADLINE, Instant.EPOCH));
+    QueryJob job =
+        new QueryRunner(settings, "Read less.")
+            .dryRun("slow.sql", QueryJobConfiguration.newBuilder("SELECT 1"));
+    // BigQuery only attempts to stop a job at its timeout, and this one keeps running.
+    bigQuery
+        .faults()
+        .editResponses(
+            response ->
+                ((ObjectNode) response)
+                    .put("jobComplete", false)
+                    .putObject("status")
+                    .put("state", "RUNNING"));
+    long before = bigQuery.faults().calls(Call.CANCEL_JOB);
+
+    assertTimeoutPreemptively(
+        Patience.LIMIT,
+        () -> assertThatThrownBy(() -> job.run(warning -> {})).hasMessageContaining("timed out"));
+
+    assertThat(bigQuery.faults().calls(Call.CANCEL_JOB)).isEqualTo(before + 1);
+    assertThat(job.failedForFree()).isFalse();
   }
 
   @Test

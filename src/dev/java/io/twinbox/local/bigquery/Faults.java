@@ -16,6 +16,7 @@ public final class Faults {
   public enum Call {
     INSERT_JOB,
     GET_JOB,
+    CANCEL_JOB,
     QUERY,
     QUERY_RESULTS,
     TABLE_DATA

@@ -75,6 +75,9 @@ final class RestApi {
 
   static Call callOf(String method, String path) {
     boolean post = method.equals("POST");
+    if (path.matches(".*/jobs/[^/]+/cancel.*")) {
+      return Call.CANCEL_JOB;
+    }
     if (path.contains("/jobs")) {
       return post ? Call.INSERT_JOB : Call.GET_JOB;
     }
@@ -92,6 +95,11 @@ final class RestApi {
     return switch (call) {
       case INSERT_JOB -> insert(request);
       case GET_JOB -> resource(job(id));
+      case CANCEL_JOB -> {
+        Job job = job(path.get(path.size() - 2));
+        job.rows.completeExceptionally(new ApiError(499, "stopped", "Job execution was cancelled"));
+        yield json().set("job", resource(job));
+      }
       case QUERY -> {
         ObjectNode configuration = json();
         configuration.set("query", request);
