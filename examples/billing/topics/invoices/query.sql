@@ -12,12 +12,13 @@ change AS (
   SELECT customer_id, used_on, -cost, -1, replaced_at FROM history WHERE replaced_at IS NOT NULL
 ),
 -- The rows decide which invoice they are on, so it does not matter when the query runs. The totals have the same start date.
+-- A row without used_on has no month, and so no invoice number. It is rejected with an alarm.
 due AS (
   SELECT customer_id, FORMAT_DATE('%Y-%m', used_on) AS month, TIMESTAMP(LAST_DAY(used_on) + 1) AS closed_at,
-         TIMESTAMP(GREATEST(LAST_DAY(used_on), DATE(changed_at)) + 1) AS issued_at,
+         TIMESTAMP(GREATEST(IFNULL(LAST_DAY(used_on), DATE(changed_at)), DATE(changed_at)) + 1) AS issued_at,
          SUM(cost) AS cost, SUM(items) AS items
   FROM change
-  WHERE used_on >= '2026-01-01'
+  WHERE (used_on >= '2026-01-01' OR used_on IS NULL)
   GROUP BY customer_id, month, closed_at, issued_at
 ),
 -- Only the month's running total is rounded, so its invoices always add up to it.

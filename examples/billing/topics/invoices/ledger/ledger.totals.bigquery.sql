@@ -12,6 +12,5 @@ latest AS (
 SELECT customer_id, FORMAT_DATE('%Y-%m', used_on) AS month, 'EUR' AS currency,
        ROUND(SUM(cost), 2) AS total_receivable, ROUND(SUM(cost), 2) AS total_revenue
 FROM latest
-WHERE used_on >= '2026-01-01'
-  AND used_on < DATE_TRUNC(DATE(midnight), MONTH)
+WHERE (used_on >= '2026-01-01' AND used_on < DATE_TRUNC(DATE(midnight), MONTH) OR used_on IS NULL)
 GROUP BY customer_id, month

@@ -10,6 +10,5 @@ latest AS (
 )
 SELECT customer_id, FORMAT_DATE('%Y-%m', used_on) AS month, COUNT(*) AS total_items
 FROM latest
-WHERE used_on >= '2026-01-01'
-  AND used_on < DATE_TRUNC(DATE(midnight), MONTH)
+WHERE (used_on >= '2026-01-01' AND used_on < DATE_TRUNC(DATE(midnight), MONTH) OR used_on IS NULL)
 GROUP BY customer_id, month

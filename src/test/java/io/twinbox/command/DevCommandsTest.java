@@ -461,7 +461,7 @@ class DevCommandsTest implements LocalBackends {
     givenTest(
         """
         - name: Needs BigQuery
-          given: {shop.orders: [{id: A, type: created, amount: 1.50}]}
+          given: {shop.orders: [{id: A, type: created, amount: 1.50, happened_on: 2036-01-15}]}
           expect: {ledger_orders: []}
         - name: Needs it several times
           runs: [{at: 2026-01-01}]
@@ -470,7 +470,7 @@ class DevCommandsTest implements LocalBackends {
     edit("orders/query.sql", "event.type AS", "tools.clean(event.type) AS");
 
     assertThat(run(0, "check --strict DIR"))
-        .containsPattern("note: orders/query.sql:7:.*lacks the function tools.clean, so the query");
+        .containsPattern("note: orders/query.sql:8:.*lacks the function tools.clean, so the query");
     assertThat(run(0, "test --junit DIR/report.xml DIR"))
         .contains("SKIP    Needs BigQuery", "twinbox.jar test --bigquery orders/ledger")
         .endsWith("\n2 passed, 3 skipped\n");
@@ -529,10 +529,10 @@ class DevCommandsTest implements LocalBackends {
     givenTest(
         """
         - name: Too early
-          given: {shop.orders: [{id: A, type: created, amount: 1, updated_at: 2026-05-31}]}
+          given: {shop.orders: [{id: A, type: created, amount: 1, happened_on: 2036-01-15, updated_at: 2026-05-31}]}
           expect: {ledger_orders: [{id: A}]}
         - name: Without a time
-          given: {shop.orders: [{id: A, type: created, amount: 1}], shop.rates: [{}]}
+          given: {shop.orders: [{id: A, type: created, amount: 1, happened_on: 2036-01-15}], shop.rates: [{}]}
           expect: {ledger_orders: [{id: A}]}
         """);
     Path orders = project.resolve("topics/orders");
@@ -559,7 +559,7 @@ class DevCommandsTest implements LocalBackends {
         project.resolve("topics/orders/ledger/given.test.yaml"),
         """
         - name: The query is that of the topic above
-          given: {shop.orders: [{id: A, type: created, amount: 1.50}]}
+          given: {shop.orders: [{id: A, type: created, amount: 1.50, happened_on: 2036-01-15}]}
           expect: {ledger_orders: [{id: A, amount: 1.50}]}
         """);
 
@@ -569,7 +569,7 @@ class DevCommandsTest implements LocalBackends {
     edit("stock-moves/ledger/store.sql", "(id,", "(di,");
     assertThat(run(1, "check DIR").lines())
         .satisfiesExactly(
-            query -> assertThat(query).startsWith("orders/query.sql:7:").contains("typ"),
+            query -> assertThat(query).startsWith("orders/query.sql:8:").contains("typ"),
             ledger -> assertThat(ledger).isEqualTo("orders/ledger: no mistakes found"),
             topic -> assertThat(topic).isEqualTo("stock-moves: no mistakes found"),
             sql -> assertThat(sql).startsWith("stock-moves/ledger/store.sql:2: column \"di\""));

@@ -45,6 +45,20 @@ class QueryDocumentationTest extends ProduceFixture {
         AND loaded_at < @until
       """;
 
+  private static final String EVERY_COLUMN =
+      """
+      [{"name": "id", "type": "INT64"}, {"name": "event_id", "type": "STRING"},
+       {"name": "usage_id", "type": "STRING"}, {"name": "version", "type": "INT64"},
+       {"name": "event_type", "type": "STRING"}, {"name": "type", "type": "STRING"},
+       {"name": "customer_id", "type": "STRING"}, {"name": "customer", "type": "STRING"},
+       {"name": "plan", "type": "STRING"}, {"name": "amount", "type": "STRING"},
+       {"name": "total", "type": "NUMERIC"}, {"name": "cost", "type": "NUMERIC"},
+       {"name": "booked_on", "type": "DATE"}, {"name": "issued_on", "type": "DATE"},
+       {"name": "used_on", "type": "DATE"}, {"name": "happened_on", "type": "DATE"},
+       {"name": "loaded_on", "type": "DATE"}, {"name": "loaded_at", "type": "TIMESTAMP"},
+       {"name": "updated_at", "type": "TIMESTAMP"}, {"name": "deleted_at", "type": "TIMESTAMP"}]
+      """;
+
   private final List<String> loaded = new ArrayList<>();
 
   @BeforeEach
@@ -255,26 +269,17 @@ class QueryDocumentationTest extends ProduceFixture {
    * @param loadedOn returns the day on which a day's row is loaded
    */
   private static void fillOtherTables(UnaryOperator<String> loadedOn, String... days) {
-    String schema =
-        """
-        [{"name": "id", "type": "INT64"}, {"name": "event_id", "type": "STRING"},
-         {"name": "event_type", "type": "STRING"}, {"name": "customer_id", "type": "STRING"},
-         {"name": "amount", "type": "STRING"}, {"name": "total", "type": "NUMERIC"},
-         {"name": "booked_on", "type": "DATE"}, {"name": "issued_on", "type": "DATE"},
-         {"name": "loaded_on", "type": "DATE"}, {"name": "updated_at", "type": "TIMESTAMP"},
-         {"name": "deleted_at", "type": "TIMESTAMP"}]
-        """;
     List<String> rows = new ArrayList<>();
     for (String day : days) {
       rows.add(
           """
-          {"id": %1$d, "event_id": "%1$d", "amount": "1.50", "booked_on": "%2$s", "issued_on": "%2$s", \
+          {"id": %1$d, "event_id": "%1$d", "amount": "1.50", "booked_on": "%2$s", "issued_on": "%2$s", "happened_on": "%2$s", \
           "loaded_on": "%3$s", "updated_at": "%3$sT08:00:00Z", "deleted_at": "%3$sT08:00:00Z"}\
           """
               .formatted(rows.size() + 1, day, loadedOn.apply(day)));
     }
     List.of("invoices", "bookings", "deleted_bookings")
-        .forEach(name -> replace(name, schema, rows));
+        .forEach(name -> replace(name, EVERY_COLUMN, rows));
   }
 
   /** Reads an old and a new row, and then both again with a new load time, and a late row. */
@@ -325,19 +330,46 @@ class QueryDocumentationTest extends ProduceFixture {
   }
 
   @Test
-  void theQueryOfANewProjectSendsNothingAfterAReloadOnceItsCommentIsFollowed() throws IOException {
-    String template = "src/dev/resources/io/twinbox/dev/templates/query.sql";
+  void theQueryOfANewProjectSendsNothingAfterAReload() throws IOException {
+    query(template());
+    runBeforeAndAfterAReload();
+    assertThat(keys()).containsExactly("2", "3");
+    assertThat(count("produce_changed")).isZero();
+  }
+
+  private static String template() throws IOException {
+    return Files.readString(Path.of("src/dev/resources/io/twinbox/dev/templates/query.sql"))
+        .replace("%SOURCE%", "(SELECT * REPLACE (event_id AS id) FROM billing.bookings)")
+        .replace("%TODAY%", "2026-01-01");
+  }
+
+  static List<String> queriesWithAStartDate() throws IOException {
+    List<String> queries = new ArrayList<>(examples("(?s)AS event_key.*_on >= '20"));
+    queries.add(template());
+    queries.add(Files.readString(Path.of("topics/invoices/query.sql")));
+    queries.add(Files.readString(USAGE.resolveSibling("query.sql")));
+    return queries;
+  }
+
+  @ParameterizedTest
+  @MethodSource("queriesWithAStartDate")
+  void aRowWithoutABusinessDateIsRejected(String query) {
+    set("twinbox.produce.from", "1970-01-01T00:00:00Z");
+    replace(
+        table,
+        EVERY_COLUMN,
+        List.of(
+            """
+            {"id": 1, "event_id": "1", "usage_id": "1", "version": 1, "customer_id": "C-1", "plan": "paid", "amount": "5", "cost": "5", \
+            "loaded_on": "2026-03-01", "loaded_at": "%1$s", "updated_at": "%1$s", "deleted_at": "%1$s"}\
+            """
+                .formatted("2026-03-01T08:00:00Z")));
     query(
-        Files.readString(Path.of(template))
-            .replace("%SOURCE%", "billing." + table)
-            .replaceAll("event\\.(id|type)", "event.usage_id")
-            .replace("updated_at", "loaded_at")
-            .replace("TO_JSON_STRING(event)", "TO_JSON_STRING(STRUCT(event.cost))")
-            .replace("-- AND event.happened_on", "AND event.used_on"));
-    load("U-1", 1, "2026-01-05", 10, "2026-01-05T08");
+        query
+            .replace("shop.usage", "(SELECT * REPLACE (event_id AS id) FROM billing.usage)")
+            .replaceAll("(?<=FROM )billing\\.\\w+", "billing." + table));
     run();
-    reload();
-    run();
-    assertThat(sent("cost")).containsExactly("10");
+    assertThat(queued()).isEmpty();
+    assertThat(count("produce_reject")).isOne();
   }
 }

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +31,7 @@ public record Templates(
     Path project, String topic, String consumer, PrintWriter out, Set<Path> reported) {
 
   private static final Pattern TOKEN =
-      Pattern.compile("%(TOPIC|CONSUMER|SOURCE|TABLE|NAME|DEPLOY|SCHEMA|URL|FOLDER)%");
+      Pattern.compile("%(TOPIC|CONSUMER|SOURCE|TABLE|NAME|DEPLOY|SCHEMA|URL|FOLDER|TODAY)%");
 
   /** The URL of Camel's JSON schema, which editors use to complete and validate routes. */
   private static final String SCHEMA =
@@ -134,7 +136,10 @@ public record Templates(
 
   private boolean isUnedited(Path folder, String template) {
     Path file = folder.resolve(template);
-    return Files.exists(file) && TopicFile.read(file).equals(read(template));
+    // The query's start date depends on the day on which the file was written.
+    String date = "\\d{4}-\\d\\d-\\d\\d";
+    return Files.exists(file)
+        && TopicFile.read(file).replaceAll(date, "").equals(read(template).replaceAll(date, ""));
   }
 
   private String read(String template) {
@@ -163,6 +168,7 @@ public record Templates(
             entry("SCHEMA", SCHEMA),
             entry("URL", SettingNames.variable(topic + "." + consumer + ".provider.url")),
             entry("FOLDER", pathInRepository().replace("'", "''")),
+            entry("TODAY", LocalDate.now(ZoneOffset.UTC).toString()),
             entry("TOPIC", topic),
             entry("CONSUMER", String.valueOf(consumer)),
             entry("SOURCE", "shop." + sqlName(topic)),
