@@ -5,7 +5,8 @@ WITH summed AS MATERIALIZED (
               WHEN coalesce(sum(bigquery), 0) = coalesce(sum(postgres), 0) THEN 'equal'
               WHEN max(watermark) >= :settled THEN 'unsettled'
               WHEN max(watermark) < least(CAST(:from AS timestamptz), CAST(:origin AS timestamptz)) AND sum(postgres) IS NULL THEN 'before the start'
-              ELSE 'different' END AS state
+              ELSE 'different' END AS state,
+         max(watermark) AS watermark
   FROM twinbox_amount
   GROUP BY names, total
 ),
@@ -21,7 +22,8 @@ SELECT ARRAY[currency] AS names, total,
        count(*) FILTER (WHERE counts) AS groups,
        bool_or(counts AND (bigquery <> 0 OR postgres <> 0)) AS has_amounts,
        (SELECT count(DISTINCT names) FROM different) AS differing, EXISTS (SELECT FROM summed WHERE state = 'NaN') AS has_nan,
-       (SELECT count(DISTINCT names) FROM summed WHERE state = 'unsettled') AS unsettled, (SELECT sum(hash) FROM different) AS hash
+       (SELECT count(DISTINCT names) FROM summed WHERE state = 'unsettled') AS unsettled, (SELECT sum(hash) FROM different) AS hash,
+       (SELECT count(DISTINCT names) FROM summed WHERE state = 'unsettled' AND watermark < :applied_until) AS unexplained
 FROM (SELECT *, names[(:currency)] AS currency, state IN ('equal', 'different', 'NaN') AS counts FROM summed) AS summed
 GROUP BY currency, total
 ORDER BY currency, total

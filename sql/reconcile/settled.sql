@@ -81,9 +81,21 @@ unread AS (
                 (SELECT until FROM services), now() - interval '3 days', CAST(:different_until AS timestamptz)) AS trusted
   WHERE s.topic_name = :topic AND read_at > 'epoch' AND NOT is_undated AND NOT (:has_query AND source = :source)
 ),
+-- Every row before this time has been read, according to this command or the query's nightly `reconcile` of the last two hours. Rows after the
+-- newest one that was read may still appear, and so may more rows of the same day if the watermark is a date. findings.sql adds the folder's own query.
+all_read AS (
+  SELECT min(least(coalesce(watermark, 'epoch') + CASE WHEN watermark > date_trunc('day', watermark, 'UTC') THEN interval '1 microsecond' ELSE interval '0' END,
+                   CASE WHEN :has_query AND s.source = :source THEN 'infinity' ELSE coalesce(found.time, nightly.until, 'epoch') END))
+  FROM scheduled AS s
+  LEFT JOIN produce_watermark AS w ON (w.topic_name, w.source, w.backfill) = (:topic, s.source, '')
+  LEFT JOIN unnest(:checked_queries, CAST(:unread_times AS timestamptz[])) AS found (query, time) ON query = :topic || '/' || s.source
+  LEFT JOIN LATERAL (SELECT until FROM reconcile_result
+                     WHERE consumer = :topic || '/' || s.source AND name = '' AND result = 'balanced' AND checked_at > now() - interval '2 hours'
+                     ORDER BY checked_at DESC LIMIT 1) AS nightly ON true
+),
 settled AS (
   SELECT date_trunc('second', least(min(until), (TABLE recent), (TABLE unread))) AS until,
-         ((TABLE unread) < min(until)) IS TRUE AS ends_before_unread,
+         ((TABLE unread) <= min(until)) IS TRUE AS ends_before_unread,
          -- A rare query is on schedule, but more than a day behind the topic's services or another query. Without it, the range would end at "ahead".
          min(source) FILTER (WHERE current_at < (SELECT max(read_at) FROM scheduled) - interval '26 hours' OR current_at < services_until) AS rare_query,
          date_trunc('second', least(max(greatest(until, services_until)), (TABLE recent))) AS ahead,
@@ -93,6 +105,8 @@ settled AS (
   FROM scheduled
 )
 SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet, rare_query, ahead, ends_before_unread,
+       -- No unread row or pending event can explain a group that differs, and last changed before this time. Services' events may come at any time.
+       CASE WHEN :moving + :waiting = 0 AND NOT EXISTS (TABLE services) THEN least((TABLE all_read), (TABLE recent)) ELSE 'epoch' END AS applied_until,
        -- If the consumer has applied events of the time range, its totals should not be empty. EXISTS would scan the inbox from its oldest key.
        (SELECT count(*) > 0 FROM transactional_inbox WHERE consumer = :consumer AND created_at >= :from AND (:has_source OR created_at < settled.until))
          AND (NOT :has_source OR EXISTS (SELECT FROM produce_run WHERE topic_name = :topic AND rows_queued > 0 AND newest >= :from AND newest < settled.until)) AS has_applied,

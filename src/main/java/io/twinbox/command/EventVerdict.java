@@ -90,7 +90,8 @@ final class EventVerdict {
     boolean isBlind = settled.is("had_faults") && !facts.containsKey("findings");
     boolean isPartial = until != null || settled.count("waiting") > 0 || isUnprovable || isBlind;
     columns.put("unsettled", isPartial ? 1 : 0);
-    columns.put("unread_since", scheduled && until == null ? facts.get("unread_since") : null);
+    boolean confirmsSchedule = scheduled && until == null && settled.is("has_schedule");
+    columns.put("unread_since", confirmsSchedule ? facts.get("unread_since") : null);
     Result result = Result.BALANCED;
     if (folder.error != null) {
       result = Result.FAILED;

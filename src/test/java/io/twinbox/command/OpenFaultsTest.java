@@ -379,6 +379,89 @@ class OpenFaultsTest extends TotalsTestBase {
   }
 
   @Test
+  void aConsumersResultIsNotFinalIfItEndsAtAnUnreadRowThatIsDatedAfterTheLastRun()
+      throws IOException {
+    queryInItsOwnFolder();
+    loadARowAfterTheRun("on-demand", 5, Duration.ofHours(20));
+    row("order", "EUR", "100", "1100", daysAgo(2));
+    published("order", daysAgo(2), true);
+    jdbc.update(
+        "UPDATE pubsub_outbox_done SET source = 'shop' WHERE done_at = CAST(? AS timestamptz)",
+        daysAgo(2));
+    run("reconcile", topicDir.resolve("usage").toString(), "--scheduled");
+    FileSystemUtils.deleteRecursively(topicDir.resolve("usage"));
+
+    assertThat(reconcile()).as("%s", out).isZero();
+    assertThat(reconcile("--final")).as("%s", out).isEqualTo(4);
+  }
+
+  /** A run has just read a row of 500, which is in the ledger as 5. */
+  private void bookARecentRowWrongly() throws IOException {
+    totals(
+        "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
+        "SELECT customer, sum(amount) AS total FROM booking GROUP BY 1");
+    row("old", "EUR", "100", "100", daysAgo(2));
+    row("recent", "EUR", "500", "5", minutesAgo(10));
+    published("old", daysAgo(2), true);
+    published("recent", minutesAgo(5), true);
+    jdbc.update(
+        """
+        WITH run AS (
+          INSERT INTO produce_run (topic_name, source, backfill, started_at, finished_at, newest, watermark, since, until, max_bytes_billed)
+          SELECT 'orders', 'usage', '', at, at, CAST(? AS timestamptz), 'epoch', 'epoch', now(), 1 FROM CAST(? AS timestamptz) AS at
+          RETURNING newest)
+        INSERT INTO produce_watermark (topic_name, source, watermark) SELECT 'orders', 'usage', newest FROM run
+        """,
+        minutesAgo(10),
+        minutesAgo(5));
+  }
+
+  private String minutesAgo(int minutes) {
+    return now.minus(Duration.ofMinutes(minutes)).toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aRecentDifferenceIsNotBalancedUnlessAnUnreadRowOrAPendingEventCanExplainIt(
+      boolean sharesFolder) throws IOException {
+    if (sharesFolder) {
+      query(QUERY);
+    } else {
+      queryInItsOwnFolder();
+    }
+    bookARecentRowWrongly();
+    assertThat(reconcile()).as("%s", out).isEqualTo(4);
+    assertThat(out.toString()).contains("Not final: revenue", "no unread row or pending event");
+
+    row("newer", "EUR", "1", null, minutesAgo(1));
+    assertThat(reconcile()).as("A newer row explains only its own group: %s", out).isEqualTo(4);
+
+    jdbc.execute("DELETE FROM transactional_inbox WHERE created_at > now() - interval '1 day'");
+    assertThat(reconcile()).as("With an event in flight: %s", out).isZero();
+    jdbc.execute(
+        "INSERT INTO transactional_inbox SELECT 'ledger', id FROM pubsub_outbox_done ON CONFLICT DO NOTHING");
+
+    row("late", "EUR", "1", null, minutesAgo(20));
+    assertThat(reconcile()).as("With a late row: %s", out).isZero();
+  }
+
+  @Test
+  void aConsumerLearnsFromTheQuerysNightlyRunThatNoRowExplainsARecentDifference()
+      throws IOException {
+    bookARecentRowWrongly();
+    assertThat(result()).as("Nobody has looked for unread rows").isEqualTo("balanced");
+
+    queryInItsOwnFolder();
+    run("reconcile", topicDir.resolve("usage").toString(), "--scheduled");
+    FileSystemUtils.deleteRecursively(topicDir.resolve("usage"));
+    assertThat(result()).isEqualTo("not final");
+
+    jdbc.execute("UPDATE booking SET amount = 500 WHERE customer = 'recent'");
+    row("newer", "EUR", "1", null, minutesAgo(1));
+    assertThat(result()).isEqualTo("balanced");
+  }
+
+  @Test
   void aRowThatTheQueryOverlooksIsStillADifference() throws IOException {
     query(QUERY + " AND customer <> 'loaded'");
     loadARowAfterTheRun("on-demand", 3, Duration.ofHours(1));

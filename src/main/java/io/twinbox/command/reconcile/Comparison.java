@@ -41,6 +41,9 @@ public final class Comparison {
   /** The number of groups whose totals differ while some of their events are still in flight. */
   public long unsettled;
 
+  /** How many of the unsettled groups no unread row or pending event can explain. */
+  long unexplained;
+
   boolean hasNaN;
 
   /** Identifies the groups that differ, and by how much they do. */
@@ -71,6 +74,7 @@ public final class Comparison {
               hasAmounts |= row.getBoolean("has_amounts");
               differing = row.getLong("differing");
               unsettled = row.getLong("unsettled");
+              unexplained = row.getLong("unexplained");
               hasNaN = row.getBoolean("has_nan");
               hash = row.getString("hash");
             });

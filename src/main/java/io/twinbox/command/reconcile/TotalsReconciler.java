@@ -31,6 +31,8 @@ public final class TotalsReconciler {
   private static final int RECORDED_DIFFERENCES = 10;
   private static final String HELD_BACK =
       "The query with the source %s runs more rarely than this topic gets other events. The totals differ, either by its unread rows or by wrong amounts. To find out, look at those rows with preview, run the query if they may be billed, and reconcile again. To prevent this, run it every day, or move it to a topic of its own. That is a rename: follow docs/reconcile.md#a-frequent-and-a-rare-query, or its old rows are billed again.";
+  private static final String UNEXPLAINED =
+      "Recently changed groups that differ, although no unread row or pending event explains it: %,d. To list them, run reconcile again after the query's lookback has passed. If every load renews the table's load times, follow docs/query-recipes.md#keep-the-load-time.";
 
   private final Environment settings;
   private final NamedParameterJdbcTemplate jdbc;
@@ -239,6 +241,8 @@ public final class TotalsReconciler {
           "%,d %s failing, held back or dead, which may explain the difference. Run the command failures to see why."
               .formatted(events, events == 1 ? "event is" : "events are");
       return balance(pair, Result.DIFFERENT, events > 0 ? stuck : null, amounts);
+    } else if (amounts.unexplained > 0 && isFinal) {
+      return balance(pair, Result.NOT_FINAL, UNEXPLAINED.formatted(amounts.unexplained), amounts);
     } else if (!isFinal || isBehind || (amounts.unsettled > 0 && !amounts.hasAmounts())) {
       return balance(pair, Result.NOT_FINAL, (String) settled.facts().getValue("cause"), amounts);
     }
