@@ -204,6 +204,8 @@ CREATE TABLE reconcile_pair (
   scheduled_since timestamptz,
   -- When maintain last started without this pair. Earlier results no longer count.
   removed_at timestamptz,
+  -- Identifies the text of the deployed totals. NULL if that is unknown, in which case any totals count.
+  hash text,
   CONSTRAINT reconcile_pair_pkey PRIMARY KEY (consumer, name)
 );
 
@@ -1452,8 +1454,9 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V33, V40.
 
 -- reconcile_expect(its_consumer text, names text[], nightly boolean) RETURNS void
---   Records the names of the totals that `reconcile` compares for a consumer, and whether it does so every night.
---   Defined in V33, V57.
+--   Records the names of the totals that `reconcile` compares for a consumer, and whether it does so every night. A name may
+--   be followed by a slash and the hash of its deployed files.
+--   Defined in V33, V57, V65.
 
 -- reconcile_first_keys(its_consumer text) RETURNS text[]
 --   Returns the 1,000 oldest message keys in a consumer's inbox.
@@ -1477,8 +1480,10 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V57.
 
 -- reconcile_record(comparison jsonb) RETURNS void
---   Adds a row to reconcile_result. The row counts as accepted if an operator has accepted the same findings before.
---   Defined in V32, V40, V57, V62.
+--   Adds a row to reconcile_result. The row counts as accepted if an operator has accepted the same findings before. Totals
+--   whose hash is not that of the deployed ones can only report a new difference. Any other result of theirs is stored as
+--   not final, so that it ends no alarm.
+--   Defined in V32, V40, V57, V62, V65.
 
 -- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
 --   Returns the state of each comparison of totals that `reconcile` makes, such as 'different' or 'overdue'. "verdict" is

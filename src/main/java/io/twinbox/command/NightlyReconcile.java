@@ -70,6 +70,7 @@ public final class NightlyReconcile {
     try (folder;
         deadline) {
       folder.deadline = deadline;
+      folder.isDeployed = true;
       folder.reconcile(deadline.limitJobs(settings), null, null, 1, isScheduled);
       for (Balance balance : folder.balances) {
         if (balance.result() == Balance.Result.FAILED) {

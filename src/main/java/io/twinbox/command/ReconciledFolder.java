@@ -52,6 +52,9 @@ final class ReconciledFolder implements AutoCloseable {
   /** When this run must end, or null if it may take any time. */
   Deadline deadline;
 
+  /** Whether the service itself makes this run, with its own files. */
+  boolean isDeployed;
+
   /** Whether the caller takes success as proof, so the newest amounts must be compared too. */
   boolean requiresFinal;
 
@@ -169,7 +172,8 @@ final class ReconciledFolder implements AutoCloseable {
       EventVerdict events = new EventVerdict(this, settled, inbox);
       events.record(ledger, until, scheduled, !pairs.isEmpty());
       for (TotalsFiles pair : pairs) {
-        balances.add(ledger.compare(pair, until, error, events.lacksEvents(), scheduled));
+        balances.add(
+            ledger.compare(pair, until, error, events.lacksEvents(), scheduled, isDeployed));
       }
       if (failure != null) {
         throw failure;

@@ -1,6 +1,9 @@
 package io.twinbox.files;
 
+import com.google.common.hash.Hashing;
+import io.twinbox.files.SqlText.Dialect;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -111,6 +114,19 @@ public final class Folders {
         .map(file -> name(file).replaceFirst("\\.totals\\.\\w+\\.sql$", ""))
         .distinct()
         .toList();
+  }
+
+  /** Identifies the text of a pair of totals, apart from its comments and its layout. */
+  public static String totalsHash(Path dir, String pair) {
+    StringBuilder text = new StringBuilder();
+    for (String side : List.of("bigquery", "expected", "postgres")) {
+      Path file = dir.resolve("%s.totals.%s.sql".formatted(pair, side));
+      Dialect dialect = side.equals("bigquery") ? Dialect.BIGQUERY : Dialect.POSTGRESQL;
+      String sql = Snapshot.exists(file) ? TopicFile.beginning(file) : "";
+      text.append(' ').append(side).append(' ').append(new SqlText(sql, dialect).uncommented());
+    }
+    String words = text.toString().strip().replaceAll("\\s+", " ");
+    return Hashing.sha256().hashString(words, StandardCharsets.UTF_8).toString();
   }
 
   static boolean isGenerated(Path dir) {

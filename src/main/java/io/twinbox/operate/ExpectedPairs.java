@@ -3,6 +3,8 @@ package io.twinbox.operate;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.files.Folders;
+import java.nio.file.Path;
+import java.util.List;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +26,7 @@ class ExpectedPairs {
   private final TwinboxProperties properties;
   private final String consumer;
   private final String query;
-  private boolean recorded;
+  private List<String> recorded;
 
   ExpectedPairs(DataSource dataSource, TwinboxProperties properties, Environment environment) {
     this.jdbc = new JdbcTemplate(dataSource);
@@ -34,25 +36,28 @@ class ExpectedPairs {
   }
 
   /**
-   * Stores the names of the consumer's totals queries. Each process does so only once, so that
-   * during a rollout an old pod does not overwrite what a new pod has stored.
+   * Stores the names and hashes of the consumer's totals. A process repeats that only if its files
+   * change, so that during a rollout an old pod does not overwrite what a new pod has stored.
    */
   @Scheduled(fixedDelayString = "${twinbox.operate.sample-interval}")
   void recordOnce() {
-    if (recorded || consumer.isEmpty()) {
+    Path dir = properties.topicDir();
+    List<String> pairs =
+        Folders.totals(dir).stream().map(it -> it + "/" + Folders.totalsHash(dir, it)).toList();
+    if (pairs.equals(recorded) || consumer.isEmpty()) {
       return;
     }
     try {
       jdbc.queryForList(
           "SELECT reconcile_expect(?, ?, ?)",
           consumer,
-          Folders.totals(properties.topicDir()).toArray(String[]::new),
+          pairs.toArray(String[]::new),
           properties.reconcile().scheduled());
       if (!query.isEmpty() && !query.equals(consumer)) {
         // The query may have had a folder of its own, whose nightly run is now this folder's.
         jdbc.queryForList("SELECT reconcile_expect(?, '{}', false)", query);
       }
-      recorded = true;
+      recorded = pairs;
     } catch (DataAccessException e) {
       log.warn("The pairs of totals cannot be recorded: {}. Retrying.", SqlOperations.message(e));
     }

@@ -462,6 +462,29 @@ class OpenFaultsTest extends TotalsTestBase {
   }
 
   @Test
+  void onlyTheDeployedTotalsEndTheirAlarm() throws IOException {
+    ConfigurableApplicationContext pod = start("maintain", "twinbox.reconcile.scheduled=true");
+    eventually().until(() -> count("reconcile_pair AS p WHERE to_jsonb(p) ->> 'hash' <> ''") == 1);
+    stop(pod);
+    row("right", "EUR", "119", "119", daysAgo(3));
+    row("wrong", "EUR", "119", "11.90", daysAgo(3));
+    assertThat(troubleAfterANight()).containsExactly("ledger/revenue different needs repair");
+
+    String inBigQuery = Files.readString(topicDir.resolve("revenue.totals.bigquery.sql"));
+    String inPostgres = Files.readString(topicDir.resolve("revenue.totals.postgres.sql"));
+    String narrowed = "WHERE customer = 'right' AND";
+    totals(inBigQuery.replace("WHERE", narrowed), inPostgres.replace("WHERE", narrowed));
+    assertThat(troubleAfterANight()).containsExactly("ledger/revenue different needs repair");
+    assertThat(reconcile()).isZero();
+    assertThat(err.toString()).contains("are not the deployed ones");
+    assertThat(trouble()).containsExactly("ledger/revenue different needs repair");
+
+    jdbc.execute("UPDATE booking SET amount = 119");
+    totals("-- Only the layout differs.\r\n" + inBigQuery + "\r\n", inPostgres);
+    assertThat(troubleAfterANight()).isEmpty();
+  }
+
+  @Test
   void aRowThatTheQueryOverlooksIsStillADifference() throws IOException {
     query(QUERY + " AND customer <> 'loaded'");
     loadARowAfterTheRun("on-demand", 3, Duration.ofHours(1));

@@ -7,6 +7,7 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.SqlState;
 import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.produce.QueryJob;
 import java.sql.Connection;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -94,9 +96,15 @@ public final class TotalsReconciler {
    * @param end the end of the time range, or null to compare as far as events have been processed
    * @param followError why the earlier check of the individual events failed, or null
    * @param lacksEvents whether that check has found events that are lost or were never emitted
+   * @param isDeployed whether the pair is known to be the deployed one, as in the service's own run
    */
   public Balance compare(
-      TotalsFiles pair, Instant end, String followError, boolean lacksEvents, boolean scheduled)
+      TotalsFiles pair,
+      Instant end,
+      String followError,
+      boolean lacksEvents,
+      boolean scheduled,
+      boolean isDeployed)
       throws InterruptedException {
     Instant settledAt = settled.time(pair.isInPostgres() ? "settled_in_postgres" : "settled");
     boolean endsWhereSettled = end == null && settledAt.isAfter(since);
@@ -131,6 +139,7 @@ public final class TotalsReconciler {
     record(
         balance,
         scheduled,
+        isDeployed ? null : Folders.totalsHash(pair.folder(), pair.name()),
         switch (balance.result()) {
           case DIFFERENT -> Map.of("findings", List.of(since + " " + balance.comparison().hash));
           case NOTHING_COMPARED -> nothingCompared(settled.is("has_applied"));
@@ -138,6 +147,11 @@ public final class TotalsReconciler {
           case NOT_FINAL -> Map.of("is_excused", isOnTime && !endsWhereSettled && !isHeldBack);
           default -> Map.of();
         });
+    if (!isDeployed && !isRecordedAsIs(balance)) {
+      report.accept(
+          "The totals named %s are not the deployed ones, so this result ends no alarm."
+              .formatted(pair.name()));
+    }
     return balance;
   }
 
@@ -174,7 +188,7 @@ public final class TotalsReconciler {
         new Comparison(
             jdbc, new TotalsFiles(TopicSettings.folder(settings), "", true), Columns.of(List.of()));
     if (!name.isEmpty()) {
-      record(new Balance(name, "", since, end, result, reason, nothing), scheduled, columns);
+      record(new Balance(name, "", since, end, result, reason, nothing), scheduled, null, columns);
     }
   }
 
@@ -262,13 +276,22 @@ public final class TotalsReconciler {
     return new Balance(consumer, pair.name(), since, until, result, reason, comparison);
   }
 
-  private void record(Balance balance, boolean scheduled, Map<String, Object> columns) {
+  private boolean isRecordedAsIs(Balance balance) {
+    String sql =
+        "SELECT result = :result FROM reconcile_result WHERE consumer = :consumer AND name = :name ORDER BY checked_at DESC LIMIT 1";
+    MapSqlParameterSource row = new MapSqlParameterSource(balance.summary());
+    return jdbc.queryForObject(sql, row.addValue("consumer", balance.consumer()), Boolean.class);
+  }
+
+  private void record(
+      Balance balance, boolean scheduled, String hash, Map<String, Object> columns) {
     Map<String, Object> row = new HashMap<>(balance.summary());
     row.put("is_excused", false);
     row.putAll(columns);
     row.put("topic_name", settings.getRequiredProperty("topic.name"));
     row.put("consumer", balance.consumer());
     row.put("scheduled", scheduled);
+    row.put("hash", hash);
     row.put("examples", balance.comparison().firstDifferences(RECORDED_DIFFERENCES));
     row.put("origin", settled.time("origin").toString());
     row.put("bytes_billed", bytesBilled);
