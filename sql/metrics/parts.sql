@@ -1,7 +1,11 @@
 -- Shows which consumers, queries and dispatchers of this database do not work, although nobody has paused or retired them.
 -- @not_running  1 if a consumer or a query is not running and not retired, or if somebody has stopped a route through JMX
-SELECT part, name, CAST(bool_or(is_missing) AS int) AS not_running
-FROM (SELECT part, name, is_missing FROM twinbox_part
+SELECT part, name,
+       CASE WHEN part <> 'consume' THEN min(topic)
+            WHEN name = :consumer THEN :topic
+            ELSE (SELECT min(value) FROM twinbox_name WHERE setting = 'topic.name' AND used_by = name) END AS topic,
+       CAST(bool_or(is_missing) AS int) AS not_running
+FROM (SELECT part, name, regexp_replace(name, '/[^/]*$', '') AS topic, is_missing FROM twinbox_part
       UNION ALL
-      SELECT part, name, true FROM twinbox_process WHERE stopped_at IS NOT NULL AND seen_at > now() - interval '1 minute') AS parts
+      SELECT part, name, name, true FROM twinbox_process WHERE stopped_at IS NOT NULL AND seen_at > now() - interval '1 minute') AS parts
 GROUP BY part, name

@@ -21,9 +21,6 @@ import org.springframework.core.env.Environment;
  */
 class JmxMetrics implements InitializingBean, DisposableBean {
 
-  /** These files describe the whole database. */
-  private static final Set<String> DATABASE = Set.of("hold", "server", "tables");
-
   /** The labels that can repeat an MBean's name, which its attributes leave out. */
   private static final Set<String> NAMES = Set.of("topic", "consumer", "name");
 
@@ -90,24 +87,14 @@ class JmxMetrics implements InitializingBean, DisposableBean {
     }
 
     private boolean owns(String file, Sample sample) {
-      Map<String, String> labels = sample.labels();
       if (!metrics.isBuiltIn(file)) {
         return isConsumer == hasConsumer;
       }
-      if (labels.containsKey("consumer")) {
-        String consumer = labels.get("consumer");
-        return isConsumer ? consumer.equals(name) : file.equals("reconcile") && isSource(consumer);
+      String consumer = sample.consumer();
+      if (consumer.isEmpty()) {
+        return !isConsumer && name.equals(sample.labels().get("topic"));
       }
-      if (labels.containsKey("topic")) {
-        return !isConsumer && labels.get("topic").equals(name);
-      }
-      return switch (file) {
-        case "parts", "pause" ->
-            isConsumer == "consume".equals(labels.get("part"))
-                && (name.equals(labels.get("name")) || isSource(labels.getOrDefault("name", "")));
-        case "throughput" -> isConsumer == sample.column().equals("applied");
-        default -> isConsumer == hasConsumer && !DATABASE.contains(file);
-      };
+      return isConsumer ? consumer.equals(name) : file.equals("reconcile") && isSource(consumer);
     }
 
     /** Returns whether a label names one of this topic's sources, as in orders/shop. */
@@ -118,7 +105,9 @@ class JmxMetrics implements InitializingBean, DisposableBean {
     private String attribute(String file, Sample sample) {
       StringJoiner attribute = new StringJoiner(".").add(file + "_" + sample.column());
       for (Map.Entry<String, String> label : sample.labels().entrySet()) {
-        String value = label.getValue();
+        // A consumer's built-in numbers also name its topic.
+        String value =
+            label.getKey().equals("topic") && metrics.isBuiltIn(file) ? "" : label.getValue();
         if (NAMES.contains(label.getKey()) && (value.equals(name) || isSource(value))) {
           value = value.substring(name.length()).replaceFirst("/", "");
         }

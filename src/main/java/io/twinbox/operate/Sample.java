@@ -10,6 +10,11 @@ import java.util.Map;
  */
 record Sample(String column, Map<String, String> labels, Double value) {
 
+  /** Returns the consumer that a built-in number is about, or an empty string. */
+  String consumer() {
+    return labels.getOrDefault("consume".equals(labels.get("part")) ? "name" : "consumer", "");
+  }
+
   Sample unknown() {
     return new Sample(column, labels, null);
   }

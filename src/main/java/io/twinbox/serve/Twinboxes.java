@@ -11,6 +11,7 @@ import io.twinbox.config.SettingNames;
 import io.twinbox.consume.HeapShare;
 import io.twinbox.database.Pause;
 import io.twinbox.operate.FolderNaming;
+import io.twinbox.operate.MetricOwners;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,6 +67,7 @@ public final class Twinboxes implements AutoCloseable {
 
   private final Map<Folder, Stages> loaded = new LinkedHashMap<>();
   private final HeapShare heap;
+  private final MetricOwners metricOwners = new MetricOwners();
   private List<MultiCollector> furtherMetrics = List.of();
   private volatile Map<Folder, ConfigurableApplicationContext> running = Map.of();
 
@@ -120,6 +122,7 @@ public final class Twinboxes implements AutoCloseable {
     }
     application.addInitializers(
         (GenericApplicationContext context) -> {
+          metricOwners.add(context.getEnvironment());
           hasSettings.complete(null);
           awaitTurn(allHaveSettings);
           awaitTurn(isMigrated);
@@ -132,6 +135,7 @@ public final class Twinboxes implements AutoCloseable {
                     awaitTurn(isNext);
                   });
           context.registerBean(HeapShare.class, () -> heap);
+          context.registerBean(MetricOwners.class, () -> metricOwners);
           context.registerBean(Gate.class, () -> new Gate(built, mayWork));
           if (isFirst) {
             health.forEach(context.getBeanFactory()::registerSingleton);

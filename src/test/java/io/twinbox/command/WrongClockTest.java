@@ -35,6 +35,8 @@ class WrongClockTest extends CommandTestBase {
   private static long postponed(JdbcTemplate jdbc) {
     String metric = SqlResources.read("sql/metrics/clock.sql");
     return jdbc.queryForObject(
-        metric.replace(":topic", "'orders'").replace(":consumer", "'ledger'"), Long.class);
+        "SELECT sum(postponed) FROM (%s) AS metric"
+            .formatted(metric.replace(":topic", "'orders'").replace(":consumer", "'ledger'")),
+        Long.class);
   }
 }

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -34,7 +35,7 @@ class SqlMetricsTest extends TwinboxTest {
             return super.getConnection();
           }
         };
-    SqlMetrics metrics = new SqlMetrics(pool, settings, registry);
+    SqlMetrics metrics = new SqlMetrics(pool, settings, registry, Optional.empty());
     metrics.update();
     assertThat(values(metrics)).isNotEmpty().doesNotContainNull();
 

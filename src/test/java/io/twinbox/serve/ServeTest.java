@@ -144,6 +144,63 @@ class ServeTest {
     assertThat(names("io.twinbox:*")).isEmpty();
   }
 
+  @Test
+  void eachNumberHasOneSeriesUnderItsOwnTopic() throws Exception {
+    for (String folder :
+        List.of("orders", "orders/payments", "orders/warehouse", "stock", "stock/mail")) {
+      project.set(folder, "twinbox.operate.sample-interval=500ms");
+    }
+    services.jdbc.execute("ALTER TABLE applied ADD CHECK (consumer <> 'mail')");
+    start();
+    services.order(1, 10);
+    eventually().until(() -> services.count("inbox_message WHERE state = 'dead'") == 10);
+    // This service has no folder for the topic invoices or its consumer ledger.
+    services.jdbc.execute(
+        """
+        INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'invoices');
+        INSERT INTO produce_watermark (topic_name, source, watermark) VALUES ('stock', 'shop', now());
+        SELECT outbox_put('invoices', '{}');
+        SELECT twinbox_pause('consume', 'mail', 'INC-7'), twinbox_pause('dispatch', 'stock', 'INC-7')
+        """);
+
+    eventually()
+        .untilAsserted(
+            () -> {
+              String metrics = SampleServices.get(port, "prometheus", true).body();
+              assertThat(series(metrics, "inbox_dead_letters"))
+                  .containsExactlyInAnyOrder(
+                      "mail stock/mail stock 10.0",
+                      "payments orders/payments orders 0.0",
+                      "warehouse orders/warehouse orders 0.0");
+              assertThat(series(metrics, "parts_not_running"))
+                  .contains(
+                      "orders ledger consume invoices 1.0", "stock stock/shop produce stock 0.0");
+              assertThat(series(metrics, "outbox_events")).contains("orders due invoices 1.0");
+              assertThat(series(metrics, "pause_age_seconds"))
+                  .map(series -> series.replaceAll(" \\S+$", ""))
+                  .containsExactlyInAnyOrder(
+                      "stock/mail mail consume stock", "stock stock dispatch stock");
+              for (String ofDatabase : List.of("hold_age_seconds", "server_timeline")) {
+                assertThat(series(metrics, ofDatabase)).hasSize(1);
+              }
+              // These describe the work of one folder.
+              String ofFolder = "twinbox_(metrics_up|pubsub_up|call|event_age).*";
+              assertThat(metrics.lines())
+                  .filteredOn(line -> line.startsWith("twinbox_") && !line.matches(ofFolder))
+                  .map(line -> line.replaceAll("folder=\"[^\"]*\"| \\S+$", ""))
+                  .doesNotHaveDuplicates();
+            });
+  }
+
+  /** Returns each series as the values of its labels, sorted by their names, and its number. */
+  private static List<String> series(String metrics, String name) {
+    return metrics
+        .lines()
+        .filter(line -> line.startsWith("twinbox_" + name + "{"))
+        .map(line -> line.replaceAll("^\\w+\\{|\\w+=\"(topics/)?|[\"}]", "").replace(',', ' '))
+        .toList();
+  }
+
   private static List<String> names(String pattern) throws JMException {
     return JMX.queryNames(new ObjectName(pattern), null).stream()
         .map(ObjectName::getKeyPropertyListString)
