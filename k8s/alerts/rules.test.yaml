@@ -1,6 +1,6 @@
 # For promtool test rules (AlertsTest). All is well for ten minutes, and then everything goes wrong.
 rule_files:
-  - rules.yaml
+  - prometheus.rules.yaml
 evaluation_interval: 1m
 tests:
   - interval: 1m
@@ -148,3 +148,45 @@ tests:
         eval_time: 5h
         exp_samples:
           - {labels: '{source="daily"}', value: 1}
+
+  # Two topics under serve. The messages of mail fail, and the provider of payments is unavailable while that of warehouse responds.
+  - interval: 1m
+    input_series:
+      - series: twinbox_inbox_failing{job="shop-twinbox", folder="topics/orders/payments", topic="orders", consumer="payments"}
+        values: 0x40
+      - series: twinbox_inbox_failing{job="shop-twinbox", folder="topics/stock/mail", topic="stock", consumer="mail"}
+        values: 30x40
+      - series: twinbox_call_seconds_count{job="shop-twinbox", folder="topics/orders/payments", topic="orders", outcome="outage"}
+        values: 0+1x40
+      - series: twinbox_call_seconds_count{job="shop-twinbox", folder="topics/orders/warehouse", topic="orders", outcome="answered"}
+        values: 0+100x40
+      - series: twinbox_clock_postponed{job="shop-twinbox", folder="topics/orders", topic="orders"}
+        values: 0x40
+      - series: twinbox_clock_postponed{job="shop-twinbox", folder="topics/stock", topic="stock"}
+        values: 2x40
+      - series: twinbox_clock_postponed{job="shop-twinbox", folder="topics/stock/mail", topic="stock", consumer="mail"}
+        values: 3x40
+      - series: up{job="shop-twinbox"}
+        values: 1x20 0x20
+    promql_expr_test:
+      - expr: count by (alertname, topic, consumer, folder) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="TwinboxInboxFailing", topic="stock", consumer="mail"}', value: 1}
+          - {labels: '{alertname="TwinboxCallsFailing", topic="orders", folder="topics/orders/payments"}', value: 1}
+          - {labels: '{alertname="TwinboxClockSetBack", topic="stock"}', value: 1}
+    alert_rule_test:
+      - alertname: TwinboxClockSetBack
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {topic: stock, severity: critical}
+            exp_annotations:
+              summary: 5 events of topic stock are delayed, because the database clock was set back
+              runbook: docs/runbook.md#twinboxclocksetback
+      - alertname: TwinboxAbsent
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {job: shop-twinbox, severity: critical}
+            exp_annotations:
+              summary: All instances of shop-twinbox are down or cannot be scraped
+              runbook: docs/runbook.md#twinboxabsent

@@ -1,5 +1,6 @@
-# Alerts for all topics: kubectl apply -f k8s/alerts/rules.yaml
+# Alerts for all topics, as a Kubernetes resource: kubectl apply -f k8s/alerts/rules.yaml
 # With the Prometheus Operator, change apiVersion to monitoring.coreos.com/v1, and kind to PrometheusRule.
+# Plain Prometheus loads prometheus.rules.yaml, which is generated from this file.
 #
 # The annotation runbook names the section of Twinbox's manual that says what to do. Alertmanager includes annotations in webhooks,
 # e-mails and PagerDuty incidents. Its default Slack message leaves them out, so add this to your slack_configs:
@@ -61,10 +62,11 @@ spec:
           annotations:
             summary: 'Twinbox cannot publish or receive the events of topic {{ $labels.topic }} through Pub/Sub'
             runbook: docs/runbook.md#twinboxpubsubdown
+        # Consumers differ in their folder under serve, and in their job in Kubernetes. One that works must not hide another's outage.
         - alert: TwinboxCallsFailing
           expr: |
-            sum by (topic) (rate(twinbox_call_seconds_count{outcome="outage"}[5m])) > 0
-            unless sum by (topic) (rate(twinbox_call_seconds_count{outcome!="outage"}[5m])) > 0
+            sum by (topic, job, folder) (rate(twinbox_call_seconds_count{outcome="outage"}[5m])) > 0
+            unless sum by (topic, job, folder) (rate(twinbox_call_seconds_count{outcome!="outage"}[5m])) > 0
           for: 5m
           labels:
             severity: critical
@@ -100,7 +102,7 @@ spec:
             summary: 'The database of topic {{ $labels.topic }} is on hold, because it may have been restored. No events are being published or applied'
             runbook: docs/runbook.md#twinboxdatabaseheld
         - alert: TwinboxClockSetBack
-          expr: max by (topic) (twinbox_clock_postponed) > 0
+          expr: sum by (topic) (max by (topic, consumer) (twinbox_clock_postponed)) > 0
           labels:
             severity: critical
           annotations:
@@ -187,7 +189,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: 'All {{ $labels.component }} pods of {{ $labels.job }} are down or cannot be scraped'
+            summary: 'All {{ with $labels.component }}{{ . }} {{ end }}instances of {{ $labels.job }} are down or cannot be scraped'
             runbook: docs/runbook.md#twinboxabsent
         - alert: TwinboxMetricsMissing
           expr: min by (topic, file) (twinbox_metrics_up) < 1

@@ -1,5 +1,6 @@
 package io.twinbox.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -19,6 +20,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -28,24 +30,49 @@ import org.yaml.snakeyaml.Yaml;
 class AlertsTest extends TwinboxTest {
 
   private static final Path RULES = Path.of("k8s/alerts/rules.yaml");
+  private static final Path PLAIN_RULES = Path.of("k8s/alerts/prometheus.rules.yaml");
+  private static final String REGENERATE =
+      "mvn test -Dtest=AlertsTest -DexcludedGroups= -Dregenerate";
   private static final Path DASHBOARD = Path.of("k8s/dashboards/twinbox.json");
   private static final Pattern METRIC =
       Pattern.compile("\\b(twinbox|camel|hikaricp)_[a-z_]+(?=[{)\\[])");
 
-  @Test
-  void eachAlertFiresWhenItShould() throws Exception {
-    assumeTrue(Programs.isInstalled("promtool"), "promtool is not installed");
-    Map<String, Object> resource = new Yaml().load(Files.readString(RULES));
-    topicFile("rules.yaml", new Yaml().dump(resource.get("spec")));
-    topicFile("rules.test.yaml", Files.readString(Path.of("k8s/alerts/rules.test.yaml")));
+  @BeforeAll
+  static void regenerate() throws IOException {
+    if (System.getProperty("regenerate") != null) {
+      Files.writeString(PLAIN_RULES, plainRules());
+    }
+  }
 
+  private static String plainRules() throws IOException {
+    return """
+        # Alerts for all topics, for rule_files in prometheus.yml (docs/prometheus.md).
+        # Generated from rules.yaml by: %s
+        """
+            .formatted(REGENERATE)
+        + Files.readString(RULES).split("\nspec:\n", 2)[1].indent(-2);
+  }
+
+  @Test
+  void thePlainFileHasTheRulesOfTheKubernetesResource() throws IOException {
+    assertThat(PLAIN_RULES).as("Out of date. Run: " + REGENERATE).hasContent(plainRules());
+  }
+
+  @Test
+  void prometheusLoadsThePlainRulesAndEachAlertFiresWhenItShould() throws Exception {
+    assumeTrue(Programs.isInstalled("promtool"), "promtool is not installed");
+
+    promtool("check", PLAIN_RULES);
+    promtool("test", PLAIN_RULES.resolveSibling("rules.test.yaml"));
+  }
+
+  private static void promtool(String command, Path file) throws Exception {
     Process promtool =
-        new ProcessBuilder("promtool", "test", "rules", "rules.test.yaml")
-            .directory(topicDir.toFile())
+        new ProcessBuilder("promtool", command, "rules", file.toString())
             .redirectErrorStream(true)
             .start();
-
-    assertThat(new String(promtool.getInputStream().readAllBytes())).contains("SUCCESS");
+    String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+    assertThat(promtool.waitFor()).as(output).isZero();
   }
 
   @Test

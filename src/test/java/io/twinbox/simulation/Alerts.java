@@ -74,8 +74,7 @@ final class Alerts {
 
   void verify(Path dir) throws IOException {
     assumeTrue(Programs.isInstalled("promtool"), "promtool is not installed");
-    Map<String, Object> rules = new Yaml().load(Files.readString(Path.of("k8s/alerts/rules.yaml")));
-    Files.writeString(dir.resolve("rules.yaml"), new Yaml().dump(rules.get("spec")));
+    Files.copy(Path.of("k8s/alerts/prometheus.rules.yaml"), dir.resolve("rules.yaml"));
     Files.writeString(
         dir.resolve("test.yaml"),
         new Yaml()
