@@ -6,7 +6,7 @@
 # Optional: SUBSCRIPTION, DATASET that query.sql reads, DATABASE (twinbox), NAMESPACE of the pods (twinbox), DRY_RUN=1 to only print the
 # commands, and ORDERED=1 to deliver messages with an ordering key in order, which can only be chosen for a new subscription.
 # RETENTION (7d) is how long the subscription keeps a message. Give it the value of twinbox.subscription.retention each time.
-# RECONCILE=1 adds the account of the nightly reconcile, which reads DATASET if that is set.
+# A topic with a DATASET gets an account for the nightly reconcile. RECONCILE=1 adds it for a topic without one.
 set -euo pipefail
 
 : "${PROJECT:?}" "${TOPIC:?}" "${INSTANCE:?}"
@@ -61,7 +61,8 @@ run gcloud services enable {cloudresourcemanager,iam,iamcredentials,monitoring,p
   ${DATASET:+bigquery.googleapis.com}
 
 # Each process has an account of its own, in Google Cloud and in the database. They come first, so that they are ready sooner.
-processes=(produce dispatch consume maintain migrate ${RECONCILE:+recon})
+processes=(produce dispatch consume maintain migrate)
+[[ -z ${DATASET:-}${RECONCILE:-} ]] || processes+=(recon)
 for process in "${processes[@]}"; do
   create gcloud iam service-accounts create "$TOPIC-$process" --display-name="Twinbox $TOPIC: $process"
 done
@@ -115,12 +116,12 @@ if [[ -n $SUBSCRIPTION ]]; then
 fi
 
 # maintain needs BigQuery for reconcile.
-for process in ${DATASET:+produce maintain ${RECONCILE:+recon}}; do
+for process in ${DATASET:+produce maintain recon}; do
   retry run gcloud projects add-iam-policy-binding "$PROJECT" --role=roles/bigquery.jobUser --member="serviceAccount:$(account "$process")" \
     --condition=None --format=none
   retry run bq query --project_id="$PROJECT" --use_legacy_sql=false \
     "GRANT \`roles/bigquery.dataViewer\` ON SCHEMA \`$PROJECT\`.\`$DATASET\` TO 'serviceAccount:$(account "$process")'"
 done
 
-[[ -z ${DATASET:-} ]] || echo "Tables with row-level security also need a policy for $TOPIC-produce${RECONCILE:+, $TOPIC-recon} and $TOPIC-maintain (docs/query.md)"
+[[ -z ${DATASET:-} ]] || echo "Tables with row-level security also need a policy for $TOPIC-produce, $TOPIC-recon and $TOPIC-maintain (docs/query.md)"
 echo "Next: the database roles (docs/deploy-variants.md)"

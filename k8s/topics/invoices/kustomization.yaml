@@ -12,6 +12,7 @@ components:
   - ../../../topics/invoices
   - ../../components/keda
   - ../../components/monitoring
+  - ../../components/reconcile
 labels:
   - pairs:
       twinbox.io/topic: invoices

@@ -318,11 +318,12 @@ class DevCommandsTest implements LocalBackends {
     run(0, "update DIR");
 
     assertThat(outdated).doesNotExist();
-    assertThat(Rendered.from(deploy).pods().keySet())
+    assertThat(Rendered.from(deploy).pods().values())
+        .map(pod -> pod.get("serviceAccountName").asText())
         .containsExactlyInAnyOrderElementsOf(
             Plan.of(deploy).resources("google_service_account", "account_id"))
-        .hasSize(10)
-        .contains("orders-migrate", "orders-ledger-consume", "stock-produce");
+        .hasSize(11)
+        .contains("orders-migrate", "orders-ledger-consume", "stock-produce", "stock-recon");
   }
 
   @Test

@@ -16,6 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
@@ -52,9 +54,33 @@ class CloudRunTest {
 
     assertThat(addresses(Plan.of(project.resolve("deploy")))).containsAll(addresses(before));
     assertThat(Rendered.from(project.resolve("deploy")).pods())
-        .hasSize(6)
-        .containsKeys("orders-migrate", "orders-produce", "orders-ledger-consume");
+        .hasSize(7)
+        .containsKeys(
+            "orders-migrate", "orders-produce", "orders-reconcile", "orders-ledger-consume");
     assertThat(findings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "init DIR --query",
+        "init DIR --topic=stock; add orders --query --project=DIR",
+        "init DIR; add orders --query --project=DIR",
+        "init DIR --cloud-run --query; init DIR --kubernetes"
+      })
+  void eachQueryInKubernetesHasANightlyReconcile(String commands) throws IOException {
+    for (String command : commands.split("; ", -1)) {
+      run(0, command);
+    }
+
+    assertThat(Rendered.from(project.resolve("deploy")).pods().keySet())
+        .filteredOn(name -> name.endsWith("-reconcile"))
+        .containsExactly("orders-reconcile");
+    assertThat(findings()).isEmpty();
+    assertThat(
+            Plan.of(project.resolve("deploy"))
+                .resources("google_bigquery_dataset_access", "dataset_id", "user_by_email"))
+        .contains("shop orders-recon@my-project.iam.gserviceaccount.com");
   }
 
   @Test

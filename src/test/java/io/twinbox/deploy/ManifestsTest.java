@@ -68,14 +68,8 @@ class ManifestsTest {
   }
 
   @Test
-  void oneLineAddsTheNightlyReconcileToACopiedOverlay(@TempDir Path folder) throws IOException {
-    Path overlay = copyOverlay(folder);
-    ShopCopy.edit(
-        overlay.resolve("kustomization.yaml"),
-        "components:\n",
-        "components:\n  - ../../components/reconcile\n");
-
-    Rendered rendered = Rendered.from(overlay);
+  void theQueryHasANightlyReconcile() throws IOException {
+    Rendered rendered = Rendered.from(INVOICES);
 
     JsonNode job = rendered.pods().get("invoices-reconcile");
     JsonNode produce = rendered.pods().get("invoices-produce");
@@ -145,7 +139,7 @@ class ManifestsTest {
 
   @Test
   void everyProcessHasItsOwnServiceAccount() {
-    assertThat(pods()).hasSize(5);
+    assertThat(pods()).hasSize(6);
     assertThat(pods().map(pod -> pod.path("serviceAccountName").asText()))
         .doesNotHaveDuplicates()
         .isSubsetOf(manifests("ServiceAccount").map(a -> a.at("/metadata/name").asText()).toList());
@@ -172,6 +166,7 @@ class ManifestsTest {
                 v ->
                     !v.startsWith("SPRING_DATASOURCE_")
                         && !v.equals("CLOUD_SQL_INSTANCE")
+                        && !v.equals("SERVICE_ACCOUNT")
                         && !v.equals("JAVA_TOOL_OPTIONS")))
         .contains("TWINBOX_ROUTES", "GOOGLE_CLOUD_PROJECT")
         .isSubsetOf(known);
@@ -186,6 +181,7 @@ class ManifestsTest {
     int camelStops = Integer.parseInt(SETTINGS.getProperty("camel.main.shutdown-timeout"));
     int webServerStops = 30;
     assertThat(pods())
+        .filteredOn(pod -> !pod.path("serviceAccountName").asText().endsWith("-recon"))
         .allSatisfy(
             pod -> {
               assertThat(pod.at("/containers/0/ports/0/containerPort").asText())

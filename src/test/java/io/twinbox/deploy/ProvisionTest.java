@@ -68,11 +68,11 @@ class ProvisionTest {
 
     assertThat(output()).contains("invoices-produce does not exist", "invoices-migrate does not");
     List<String> done = Files.readAllLines(folder.resolve("done"));
-    assertThat(done.subList(1, 6)).allMatch(line -> line.startsWith("iam service-accounts create"));
+    assertThat(done.subList(1, 7)).allMatch(line -> line.startsWith("iam service-accounts create"));
     assertThat(done).doesNotHaveDuplicates();
-    assertThat(done).filteredOn(line -> line.startsWith("sql users create")).hasSize(5);
-    assertThat(done).filteredOn(line -> line.contains("add-iam-policy-binding")).hasSize(23);
-    assertThat(done).filteredOn(line -> line.contains("GRANT")).hasSize(2);
+    assertThat(done).filteredOn(line -> line.startsWith("sql users create")).hasSize(6);
+    assertThat(done).filteredOn(line -> line.contains("add-iam-policy-binding")).hasSize(27);
+    assertThat(done).filteredOn(line -> line.contains("GRANT")).hasSize(3);
 
     assertThat(provision(20)).as(this::output).isZero();
     assertThat(output()).doesNotContain("Retrying");
@@ -92,7 +92,7 @@ class ProvisionTest {
 
   @Test
   void theReconcileAccountGetsOnlyLoginAndQueryRoles() throws Exception {
-    assertThat(provision(0, Map.of("RECONCILE", "1"))).as(this::output).isZero();
+    assertThat(provision(0)).as(this::output).isZero();
 
     assertThat(Files.readAllLines(folder.resolve("done")))
         .filteredOn(line -> line.contains("invoices-recon") && line.contains("roles/"))

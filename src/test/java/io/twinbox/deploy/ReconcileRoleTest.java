@@ -24,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.util.FileSystemUtils;
 
 /** Adds the role twinbox_reconcile to an older installation, and runs the nightly job with it. */
 @Tag("slow")
@@ -81,7 +80,7 @@ class ReconcileRoleTest {
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts)
         VALUES ('ledger', outbox_put('invoices', '{}'), 'm', '', '{}', 'no account', 10);
         """);
-    Rendered rendered = Rendered.from(overlayWithTheJob(folder));
+    Rendered rendered = Rendered.from(Path.of("k8s/topics/invoices"));
     JsonNode pod = rendered.pods().get(workload);
     Path mount = mount(rendered.files(pod), folder.resolve("mount"));
     List<String> arguments = new ArrayList<>();
@@ -171,17 +170,6 @@ class ReconcileRoleTest {
     assertThatThrownBy(() -> recon.execute(statement))
         .rootCause()
         .hasMessageContaining("permission denied");
-  }
-
-  private static Path overlayWithTheJob(Path folder) throws IOException {
-    FileSystemUtils.copyRecursively(Path.of("k8s"), folder.resolve("k8s"));
-    FileSystemUtils.copyRecursively(Path.of("topics"), folder.resolve("topics"));
-    Path overlay = folder.resolve("k8s/topics/invoices");
-    ShopCopy.edit(
-        overlay.resolve("kustomization.yaml"),
-        "/monitoring\n",
-        "/monitoring\n  - ../../components/reconcile\n");
-    return overlay;
   }
 
   /** Writes the files as Kubernetes mounts a ConfigMap: as symbolic links into a hidden folder. */

@@ -92,8 +92,32 @@ public record Deployment(Templates templates) {
             + (Folders.hasQuery(dir) ? "$1produce\n" : "")
             + (isTopic && Folders.hasHandler(dir) ? "$1consume\n" : "");
     edit(overlay, "(.*/processes/)maintain\\R", more + "$0", "list the folder's processes");
-    if (!Folders.totals(dir).isEmpty()) {
+    if (Folders.hasQuery(dir) || !Folders.totals(dir).isEmpty()) {
+      addReconcile(overlay);
+    }
+    if (isTopic && Folders.hasQuery(dir)) {
+      addReconcileAccount();
+    }
+  }
+
+  private void addReconcile(Path overlay) throws IOException {
+    if (!Environment.withoutComments(overlay).contains("components/reconcile")) {
       edit(overlay, "(.*/components/)monitoring\\R", "$0$1reconcile\n", "add components/reconcile");
+    }
+  }
+
+  private void addReconcileAccount() throws IOException {
+    String entry = MODULE + "^ *%TOPIC% *= *\\{";
+    Pattern isSet = Pattern.compile(templates.fill(entry) + "[^}]*\\breconcile *=");
+    for (Path dir : environments()) {
+      Path file = dir.resolve("main.tf");
+      if (!isSet.matcher(Environment.withoutComments(file)).find()) {
+        edit(
+            file,
+            entry + "[^}]*\\bdatasets *= *\\[[^]]*]\\R",
+            "$0\n      reconcile = true\n",
+            "add reconcile = true to the topic %TOPIC%");
+      }
     }
   }
 
@@ -173,6 +197,10 @@ public record Deployment(Templates templates) {
           MODULE + "^ *%TOPIC% *= *\\{\\s*datasets *= *\\[(?=])",
           "$0\"shop\"",
           "add datasets = [\"shop\"] to the topic %TOPIC%");
+    }
+    if (hasPods()) {
+      addReconcile(topicOverlay());
+      addReconcileAccount();
     }
   }
 
