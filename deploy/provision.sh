@@ -3,8 +3,8 @@
 #
 #   PROJECT=my-project TOPIC=invoices SUBSCRIPTION=invoices-ledger INSTANCE=twinbox DATASET=billing deploy/provision.sh
 #
-# Optional: SUBSCRIPTION, DATASET that query.sql reads, DATABASE (twinbox), NAMESPACE of the pods (twinbox), DRY_RUN=1 to only print the
-# commands, and ORDERED=1 to deliver messages with an ordering key in order, which can only be chosen for a new subscription.
+# Optional: SUBSCRIPTION, DATASET that query.sql reads, DATABASE (twinbox), NAMESPACE of the pods (twinbox), and DRY_RUN=1 to only print the
+# commands.
 # RETENTION (7d) is how long the subscription keeps a message. Give it the value of twinbox.subscription.retention each time.
 # A topic with a DATASET gets an account for the nightly reconcile. RECONCILE=1 adds it for a topic without one.
 set -euo pipefail
@@ -74,7 +74,7 @@ create gcloud pubsub subscriptions create "$TOPIC-dead-kept" --topic="$TOPIC-dea
 # The subscription comes before anybody may publish: Pub/Sub drops what is published to a topic without one.
 create gcloud pubsub topics create "$TOPIC"
 if [[ -n $SUBSCRIPTION ]]; then
-  create gcloud pubsub subscriptions create "$SUBSCRIPTION" --topic="$TOPIC" ${ORDERED:+--enable-message-ordering}
+  create gcloud pubsub subscriptions create "$SUBSCRIPTION" --topic="$TOPIC" --enable-message-ordering
   # The inbox gives up on a message after 10 failures (twinbox.consume.max-attempts), long before Pub/Sub does.
   run gcloud pubsub subscriptions update "$SUBSCRIPTION" --expiration-period=never --message-retention-duration="${RETENTION:-7d}" \
     --ack-deadline=60 --min-retry-delay=10s --max-retry-delay=600s --dead-letter-topic="$TOPIC-dead" --max-delivery-attempts=100

@@ -461,6 +461,8 @@ CREATE TABLE twinbox_database (
   cause text,
   -- The consumers for which inbox-restore has ended this hold.
   released text[] NOT NULL DEFAULT '{}'::text[],
+  -- The hosts, ports and database names at which serve has reached this database.
+  addresses text[] NOT NULL DEFAULT '{}'::text[],
   CONSTRAINT twinbox_database_pkey PRIMARY KEY (id),
   CONSTRAINT twinbox_database_one_row CHECK (id)
 );
@@ -1303,7 +1305,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_report_reuse(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean) RETURNS void
 --   Warns that a new event is ignored because its event key has already been used. Exact duplicates from a retry or a
 --   database restore are expected, and cause no warning.
---   Defined in V54, V56.
+--   Defined in V54, V56, V66.
 
 -- outbox_republish(ids uuid[], reason text) RETURNS bigint
 --   Republishes events that were already published or discarded, under the same id. Skips cancelled events, and those whose
@@ -1335,7 +1337,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
---   Defined in V47, V48, V49, V54, V56.
+--   Defined in V47, V48, V49, V54, V56, V66.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
 --   Returns the attribute outbox_doubt ("possible duplicate") if a scheduled event may already have been emitted before a
@@ -1365,7 +1367,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- produce_changed_summary() RETURNS TABLE(topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
 --   Summarises the source rows that changed after their event was emitted, except for changes that an operator has accepted.
---   Defined in V33, V54, V55, V56.
+--   Defined in V33, V54, V55, V56, V66.
 
 -- produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[], ordering_keys text[], topic_names text[], watermarks timestamptz[]) RETURNS TABLE(line bigint, event_key text, payload bytea, attributes text, ordering_key text, watermark timestamptz, topic_name text, source text, refusal text, id uuid, payload_hash bytea)
 --   Validates a page of BigQuery rows, passed as one array for each column. Returns each row with its event id and, if it is
@@ -1407,8 +1409,9 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V40, V55.
 
 -- produce_refuse_early_start(its_topic text, its_source text, topics text[], event_keys text[], hashes bytea[], watermarks timestamptz[]) RETURNS boolean
---   Fails if a run would repeat rows because twinbox.produce.from is too early after a rename, and otherwise returns NULL.
---   Defined in V62.
+--   Fails if a run would repeat rows because twinbox.produce.from is too early after a rename or its rollback, and otherwise
+--   returns NULL.
+--   Defined in V62, V66.
 
 -- produce_set_watermark(topic text, source text, watermark timestamptz, reason text) RETURNS timestamptz
 --   Sets the watermark from which the next run of a source reads. Events that have already been emitted are not emitted
@@ -1519,11 +1522,16 @@ WHERE seen_at > now() - interval '30 seconds';
 --   outbox.
 --   Defined in V41, V43, V47.
 
+-- twinbox_check_address(its_address text) RETURNS void
+--   Records the address at which serve has reached the database. A new address puts the database on hold, because it may be
+--   a snapshot, unless another process is running here. Must run before the caller's first heartbeat.
+--   Defined in V66.
+
 -- twinbox_check_database(its_instance text, its_process uuid, finding text) RETURNS boolean
 --   Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. The parameter
 --   "finding" says which of the caller's recent writes are missing ('lost work', 'lost heartbeat' or 'lost nothing'). Pass
 --   'operator' to force a hold.
---   Defined in V41.
+--   Defined in V41, V66.
 
 -- twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean) RETURNS text
 --   Returns a hint that lists the meanings of an ambiguous id, and shows how to write each unambiguously.

@@ -587,12 +587,14 @@ AS $$
 BEGIN
   IF (is_later OR EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event_id AND was_scheduled)) AND is_in_doubt IS NOT TRUE AND NOT twinbox_is_held('') THEN
     INSERT INTO produce_changed AS changed (id, topic_name, source, event_key, known_hash, payload_hash, refused_due_at)
-    SELECT event_id, topic, its_source, its_key, known_hash, substr(sha256(its_payload || timestamptz_send(due_at)), 1, 16), due_at
+    SELECT event_id, topic, its_source, its_key, coalesce(known_hash, substr(sha256(scheduled.payload), 1, 16)),
+           substr(sha256(its_payload || timestamptz_send(outbox_report_reuse.due_at)), 1, 16), outbox_report_reuse.due_at
     FROM produce_known(event_id)
+    LEFT JOIN pubsub_outbox_scheduled AS scheduled ON scheduled.id = event_id
     ON CONFLICT ON CONSTRAINT produce_changed_pkey
     DO UPDATE SET payload_hash = excluded.payload_hash, refused_due_at = due_at, last_seen_at = now(), times_seen = changed.times_seen + 1;
-    RAISE WARNING 'Event % has already been cancelled or emitted, so using its event_key again has no effect.', event_id
-      USING HINT = 'If the event should still come, use a new event_key, for example with a revision number. If the first was emitted, the new one is booked and charged in addition. produce_changed lists this event.';
+    RAISE WARNING 'Event % has already been scheduled, cancelled or emitted, so using its event_key again has no effect.', event_id
+      USING HINT = 'To move an event, call outbox_cancel, and then use a new event_key, for example with a revision number. If the first was emitted, the new one is booked and charged in addition. produce_changed lists this event.';
   ELSE
     PERFORM outbox_compare_payload(event_id, topic, its_source, its_key, its_payload);
   END IF;
@@ -694,12 +696,9 @@ BEGIN
   END IF;
 
   first_due_at := (SELECT first.due_at FROM pubsub_outbox_scheduled AS first WHERE id = event_id);
-  IF abs(extract(EPOCH FROM due_at - first_due_at)) > 86400 AND doubt = '{}' AND NOT twinbox_is_held('') THEN
-    RAISE WARNING 'Event % is already scheduled for %, and keeps that time.', event_id, first_due_at
-      USING HINT = 'To move an event, call outbox_cancel. Only if that returns true, schedule it under a new event_key. Otherwise, the new event is booked and charged in addition.';
-  END IF;
   PERFORM outbox_report_reuse(event_id, topic, source, event_key, payload, due_at,
-                              is_later => first_due_at IS NULL AND due_at > clock_timestamp(), is_in_doubt => doubt <> '{}');
+                              is_later => coalesce(abs(extract(EPOCH FROM due_at - first_due_at)) > 86400, due_at > clock_timestamp()),
+                              is_in_doubt => doubt <> '{}');
   RETURN event_id;
 END
 $$;

@@ -97,7 +97,7 @@ AS $$
   )
   SELECT topic_name, source, count(*), max(last_seen_at),
          format('Not emitted, because the event_key already exists with another payload%s: %s%s. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then run accept-changed.',
-                CASE WHEN count(refused_due_at) > 0 THEN ', or was scheduled again after its event had been cancelled or emitted' END,
+                CASE WHEN count(refused_due_at) > 0 THEN ', or was scheduled again for another time, or after its event had been cancelled or emitted' END,
                 array_to_string(ARRAY(SELECT left(event_key, 100) FROM open WHERE topic_name = o.topic_name AND source = o.source
                                       ORDER BY last_seen_at DESC, event_key LIMIT 5), ', '),
                 CASE WHEN count(*) > 5 THEN format(' and %s more, which changed-rows lists', count(*) - 5) END)
@@ -292,7 +292,7 @@ AS $$
 $$;
 
 -- ==== produce_refuse_early_start
--- Fails if a run would repeat rows because twinbox.produce.from is too early after a rename, and otherwise returns NULL.
+-- Fails if a run would repeat rows because twinbox.produce.from is too early after a rename or its rollback, and otherwise returns NULL.
 
 -- It needs more evidence than produce_refuse_copies, because a second topic or source must be able to start with the old rows.
 CREATE OR REPLACE FUNCTION produce_refuse_early_start(
@@ -306,20 +306,25 @@ AS $$
     SELECT used_by AS name FROM twinbox_name WHERE setting = 'topic.name' AND value = its_topic
   ),
   earlier AS MATERIALIZED (
-    SELECT topic_name, source, produce_first_unread(topic_name, source) AS unread
-    FROM produce_watermark AS w
+    SELECT DISTINCT topic_name, source, produce_first_unread(topic_name, source) AS unread, is_same_data
+    FROM produce_watermark AS w,
+         LATERAL (SELECT ARRAY(SELECT table_name FROM produce_table WHERE (topic_name, source) = (its_topic, its_source)),
+                         ARRAY(SELECT table_name FROM produce_table WHERE (topic_name, source) = (w.topic_name, w.source))) AS tables (own, other),
+         LATERAL (SELECT own && other AND (own <@ other OR own @> other)) AS query (is_same_data)
     -- Another topic counts only if it has had a consumer of this one, under any of the consumer's names.
     WHERE (topic_name = its_topic OR topic_name IN (
              SELECT value FROM twinbox_name WHERE setting = 'topic.name' AND used_by IN (
                TABLE consumer UNION SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by)
                                     WHERE setting = 'twinbox.consumer' AND own.value IN (TABLE consumer))))
-      AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
-                        AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
-    GROUP BY topic_name, source
+      AND (topic_name, source) <> (its_topic, its_source)
+      -- The rows of other tables may be equal by coincidence, so skip their query if it runs beside this one. With the same tables, that would
+      -- look like a rename that was rolled back.
+      AND (is_same_data OR NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
+                                         AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source))))
   )
   SELECT twinbox_refuse(format(
-    'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If this error remains, the query reads older rows too: for a DATE column, set the next midnight, and otherwise exclude the old rows in query.sql. Only if that name is still in use beside this one, repeat the run after its next run',
-    topic_name, source, unread)) IS NULL
+    'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If this error remains, the query reads older rows too: for a DATE column, set the next midnight, and otherwise exclude the old rows in query.sql%s',
+    topic_name, source, unread, CASE WHEN NOT is_same_data THEN '. Only if that name is still in use beside this one, repeat the run after its next run' END)) IS NULL
   FROM earlier
   WHERE EXISTS (SELECT FROM unnest(topics, event_keys, hashes, watermarks) AS row (topic, key, hash, watermark),
                             produce_known(outbox_event_id(coalesce(nullif(topic, its_topic), topic_name), source, key))

@@ -144,6 +144,32 @@ AS $$
   SELECT coalesce(stopped, now());
 $$;
 
+-- ==== twinbox_check_address
+-- Records the address at which serve has reached the database. A new address puts the database on hold, because it may be a snapshot, unless
+-- another process is running here. Must run before the caller's first heartbeat.
+
+CREATE OR REPLACE FUNCTION twinbox_check_address(its_address text)
+RETURNS void
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+DECLARE
+  known text[];
+BEGIN
+  INSERT INTO twinbox_database DEFAULT VALUES ON CONFLICT ON CONSTRAINT twinbox_database_pkey DO NOTHING;
+  SELECT addresses INTO known FROM twinbox_database FOR UPDATE;
+  IF its_address <> ALL (known) THEN
+    -- A snapshot has the heartbeats of the original's processes, but they are from before its server started.
+    IF known <> '{}' AND NOT EXISTS (SELECT FROM twinbox_process
+                                     WHERE beat IS NOT NULL AND seen_at > greatest(pg_postmaster_start_time(), now() - interval '1 minute')) THEN
+      PERFORM twinbox_check_database(NULL, NULL, 'copy');
+    END IF;
+    UPDATE twinbox_database SET addresses = addresses || its_address;
+  END IF;
+END
+$$;
+
 -- ==== twinbox_check_database
 -- Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. The parameter "finding" says which
 -- of the caller's recent writes are missing ('lost work', 'lost heartbeat' or 'lost nothing'). Pass 'operator' to force a hold.
@@ -187,8 +213,9 @@ BEGIN
   UPDATE twinbox_database
   SET (held_at, cause, released, tables, server, timeline) = (known.held_at, known.cause, known.released, twinbox_tables(), here.server, here.timeline),
       -- A restore may have moved the database to another Cloud SQL instance. If the new name is unknown, clear the old one, so that the next
-      -- process does not mistake the changed name for a second restore.
+      -- process does not mistake the changed name for a second restore. The same goes for its address.
       instance = coalesce(its_instance, CASE WHEN signs = '{}' OR known.held_at IS NULL THEN instance END),
+      addresses = CASE WHEN signs = '{}' OR its_process IS NOT NULL THEN addresses ELSE '{}' END,
       active_at = CASE WHEN known.held_at IS NULL AND its_process IS NOT NULL THEN now() ELSE known.active_at END;
   RETURN known.held_at IS NOT NULL;
 END

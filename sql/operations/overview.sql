@@ -43,7 +43,7 @@ fact (step, name, state, count, since, error) AS (
   WHERE 'twinbox outdated ' || md5(consumer) IN (SELECT application_name FROM pg_stat_activity WHERE datname = current_database())
   UNION ALL
   SELECT 4, consumer, CASE WHEN due_at IS NULL THEN 'held back' WHEN due_at = 'infinity' THEN 'dead' WHEN failures > 0 THEN 'failing' ELSE 'waiting' END,
-         count(*), min(least(stuck_since, last_dead_at)), NULL
+         count(*), min(least(stuck_since, last_dead_at)), min(reason) FILTER (WHERE reason LIKE '%The subscription has no message ordering,%')
   FROM transactional_inbox_dead_letter WHERE consumer IN (SELECT consumer FROM consumer) AND discarded_at IS NULL GROUP BY 2, 3
 ),
 detailed (step, name, state, count, since, error, detail) AS (
@@ -108,6 +108,7 @@ all_facts AS (
          CASE WHEN step = 2 AND state IN ('waiting', 'failing', 'scheduled and due')
                AND NOT EXISTS (SELECT FROM twinbox_process WHERE part = 'dispatch' AND name = :topic AND seen_at > now() - interval '1 minute') THEN 'no dispatcher'
               WHEN state IN ('not received', 'not running', 'dead', 'failing', 'held back', 'waiting') AND step > 2 AND name IN (TABLE abandoned) THEN 'abandoned'
+              WHEN step = 4 AND state IN ('failing', 'held back') AND error IS NOT NULL THEN 'unordered'
               WHEN state IN ('not received', 'next run', 'last run')
                AND CASE step WHEN 1 THEN :topic || '/' || name ELSE name END IN (SELECT name FROM part WHERE is_missing) THEN 'not running' END
   FROM (SELECT *, NULL FROM fact UNION ALL TABLE detailed) AS fact
@@ -115,7 +116,7 @@ all_facts AS (
 SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,
        CASE
          WHEN state IN ('held', 'dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue', 'running an old handler')
-           OR cause IN ('faults', 'unread', 'removed') THEN 'needs repair'
+           OR cause IN ('faults', 'unread', 'removed', 'unordered') THEN 'needs repair'
          WHEN state IN ('failing', 'held back', 'not running', 'paused', 'stopped', 'failed') THEN 'delayed'
          WHEN step = 5 THEN 'ok'
          WHEN state = 'last run' AND name IN (SELECT source FROM produce_schedule WHERE topic_name = :topic) THEN 'ok'

@@ -16,11 +16,12 @@ queued AS (
   FROM page, (SELECT min(backup), max(doubt_until) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days') AS restore (backup, until)
   -- Setting twinbox.checked tells the outbox's trigger not to validate the rows a second time.
   WHERE refusal IS NULL AND known_hash IS NULL AND (SELECT set_config('twinbox.checked', 'on', true)) = 'on'
-    AND (SELECT CASE WHEN :#${properties:twinbox.produce.until} <> '' THEN produce_refuse_copies(
-           :#${properties:topic.name}, :#${properties:twinbox.source}, array_agg(event_key))
-         ELSE produce_refuse_early_start(
-           :#${properties:topic.name}, :#${properties:twinbox.source},
-           array_agg(topic_name), array_agg(event_key), array_agg(payload_hash), array_agg(watermark)) END
+    AND (SELECT coalesce(
+           CASE WHEN :#${properties:twinbox.produce.until} <> '' THEN produce_refuse_copies(
+             :#${properties:topic.name}, :#${properties:twinbox.source}, array_agg(event_key)) END,
+           produce_refuse_early_start(
+             :#${properties:topic.name}, :#${properties:twinbox.source},
+             array_agg(topic_name), array_agg(event_key), array_agg(payload_hash), array_agg(watermark)))
          FROM page WHERE known_hash IS NULL) IS NULL
   -- Sort by id, so that concurrent runs cannot deadlock. If any event has an ordering key, keep the query's order instead.
   ORDER BY CASE WHEN NOT EXISTS (SELECT FROM page WHERE ordering_key IS NOT NULL) THEN id END, line

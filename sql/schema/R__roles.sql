@@ -4,7 +4,7 @@
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql). Other processes
 -- repeat it when they start and find a role without its permissions.
 --
--- Functions were last changed in V65. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V66. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
@@ -26,7 +26,7 @@ BEGIN
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
              WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
              WHEN p.proname IN ('produce_refuse_copies', 'produce_refuse_early_start', 'produce_record_preview', 'produce_try_names') THEN 'twinbox_produce, twinbox_maintain'
-             WHEN p.proname = 'twinbox_check_database' THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
+             WHEN p.proname IN ('twinbox_check_database', 'twinbox_check_address') THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
              WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
              WHEN p.proname = 'inbox_analyze' THEN 'twinbox_consume'
              ELSE 'twinbox_maintain'
@@ -42,7 +42,7 @@ BEGIN
         'produce_similar_topics', 'produce_record_tables', 'produce_refuse_copies', 'produce_refuse_early_start', 'reconcile_accept', 'reconcile_arrival', 'reconcile_is_quiet',
         'inbox_find', 'outbox_find', 'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
-        'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt',
+        'twinbox_check_database', 'twinbox_check_address', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt',
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
         'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received', 'twinbox_spell_keys', 'pubsub_outbox_keep_queued')
   LOOP

@@ -131,7 +131,7 @@ final class PreviewCommand implements Callable<Integer> {
       }
       requireAcceptedNames(JdbcClient.create(jdbc));
       // A preview of the next version may run before the rollout has migrated the database.
-      if (from == null && jdbc.queryForObject(CAN_CHECK_START, Map.of(), Boolean.class)) {
+      if (jdbc.queryForObject(CAN_CHECK_START, Map.of(), Boolean.class)) {
         jdbc.queryForList(Tally.statement("refuse-early-start"), parameters);
       }
       requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"), jdbc.getJdbcTemplate());

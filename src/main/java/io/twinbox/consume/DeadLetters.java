@@ -129,6 +129,7 @@ public class DeadLetters implements Processor {
   private List<String> send(List<Map<String, Object>> letters, List<Delivery> messages) {
     doubts.requireNoHold(messages.get(0));
     messages.forEach(delivery -> delivery.call.releaseRows.run());
+    messages.forEach(inbox::dropUnorderedCopy);
     List<String> added = new ArrayList<>();
     for (Map<String, Object> letter : letters) {
       Object row = routes.requestBody("direct:dead-letter", letter);

@@ -61,6 +61,7 @@ class Doubts {
 
   void admit(Delivery delivery) {
     requireNoHold(delivery);
+    OrderingKeys.requireOrder(delivery.message);
     if (!delivery.isStored() && mayBeInDoubt(delivery)) {
       throw new RetryException(Retry.IN_TURN, "Stored before its first attempt, after a restore");
     }

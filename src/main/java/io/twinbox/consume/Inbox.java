@@ -47,6 +47,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   private final FirstQuery takeKeyInOrder = new FirstQuery(statement("take-key-in-order"));
   private final String takeKeys = statement("take-keys");
   private final String forget = SqlResources.read("sql/consume/forget.sql");
+  private final String dropUnordered = SqlResources.read("sql/consume/drop-unordered.sql");
   private final String allKept = SqlResources.read("sql/consume/all-kept.sql");
   private final String takeStored = statement("take-stored");
   private final NamedParameterJdbcTemplate jdbc;
@@ -203,6 +204,16 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   private void readCall(Map<String, Object> row, Delivery delivery) {
     if (!calls.hasRoute() && row.get("is_open") instanceof Boolean isOpen) {
       delivery.call.ofRemovedRoute((String) row.get("answer"), isOpen);
+    }
+  }
+
+  /** Lets a republished event take the place of its copy that waits because its order was lost. */
+  void dropUnorderedCopy(Delivery delivery) {
+    if (delivery.key != null
+        && delivery.waitsFor() != null
+        && delivery.message.containsAttributes("outbox_created_at")
+        && !delivery.message.containsAttributes(OrderingKeys.LOST)) {
+      jdbc.update(dropUnordered, Map.of("consumer", consumer, "key", delivery.key));
     }
   }
 

@@ -12,28 +12,45 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.twinbox.errors.RetryException;
+import io.twinbox.errors.RetryException.Retry;
 
 /**
- * Removes the ordering keys from messages if the subscription has no message ordering. Google's
- * client does not expose that setting, so this class reads it from Pub/Sub's gRPC responses.
+ * Marks the messages whose order a subscription without message ordering has lost, so that they
+ * wait. Google's client does not expose that setting, so this class reads it from Pub/Sub's gRPC
+ * responses.
  */
 class OrderingKeys implements MessageReceiver, ClientInterceptor {
 
-  private final MessageReceiver next;
-  private final Runnable onIgnoredKey;
-  private volatile boolean ordered;
+  /** The attribute with which such a message is stored. */
+  static final String LOST = "CamelTwinboxUnordered";
 
-  OrderingKeys(MessageReceiver next, Runnable onIgnoredKey) {
-    this.onIgnoredKey = onIgnoredKey;
+  /** overview.sql recognises this text. */
+  private static final String WAITS =
+      "The subscription has no message ordering, so this message may be out of order. If order does not matter, set twinbox.consume.keep-order=false. Otherwise, see docs/change-a-running-system.md#turn-on-message-ordering";
+
+  private final MessageReceiver next;
+  private final boolean keepsOrder;
+  private volatile boolean lacksOrdering;
+
+  OrderingKeys(MessageReceiver next, boolean keepsOrder) {
+    this.keepsOrder = keepsOrder;
     this.next = next;
+  }
+
+  static void requireOrder(PubsubMessage message) {
+    if (message.containsAttributes(LOST)) {
+      throw new RetryException(Retry.BACKOFF, WAITS);
+    }
   }
 
   @Override
   public void receiveMessage(PubsubMessage message, AckReplyConsumer reply) {
-    if (message.getOrderingKey().isEmpty() || ordered) {
+    if (message.getOrderingKey().isEmpty() || !lacksOrdering) {
       next.receiveMessage(message, reply);
+    } else if (keepsOrder) {
+      next.receiveMessage(message.toBuilder().putAttributes(LOST, "").build(), reply);
     } else {
-      onIgnoredKey.run();
       next.receiveMessage(message.toBuilder().clearOrderingKey().build(), reply);
     }
   }
@@ -51,7 +68,7 @@ class OrderingKeys implements MessageReceiver, ClientInterceptor {
                 // Skip responses without subscription properties, such as keep-alives.
                 if (response instanceof StreamingPullResponse messages
                     && messages.hasSubscriptionProperties()) {
-                  ordered = messages.getSubscriptionProperties().getMessageOrderingEnabled();
+                  lacksOrdering = !messages.getSubscriptionProperties().getMessageOrderingEnabled();
                 }
                 super.onMessage(response);
               }

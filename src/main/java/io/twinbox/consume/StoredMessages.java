@@ -50,6 +50,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   private final ProducerTemplate routes;
   private final Pause pause;
   private final Duration pollInterval;
+  private final boolean keepsOrder;
   private volatile Consumer replay;
 
   /** Rate-limit permits that were acquired in advance, for the stored messages being fetched. */
@@ -66,6 +67,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
       Pause consumePause,
       ConsumeProperties properties) {
     this.pollInterval = properties.pollInterval();
+    this.keepsOrder = properties.keepOrder();
     this.pause = consumePause;
     this.workers = workers;
     this.keys = keys;
@@ -150,6 +152,9 @@ public class StoredMessages implements PollingConsumerPollStrategy {
       throw new UncheckedIOException(e);
     }
     String response = attributes.remove(RESPONSE);
+    if (!keepsOrder) {
+      attributes.remove(OrderingKeys.LOST);
+    }
     String key = (String) row.get("idempotency_key");
     PubsubMessage message =
         PubsubMessage.newBuilder()

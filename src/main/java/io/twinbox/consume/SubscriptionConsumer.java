@@ -58,7 +58,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
   private final MessageKey keys;
   private final long maxMessages;
   private final long maxBytes;
-  private final AtomicBoolean hasWarnedOfOrder = new AtomicBoolean();
+
   private AckScheduler acks;
   private AtomicBoolean open;
   private Subscriber subscriber;
@@ -103,7 +103,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
     OrderingKeys receiver =
         new OrderingKeys(
             (message, reply) -> receive(message, new Reply(reply, whileOpen)),
-            this::warnOfIgnoredOrder);
+            properties.keepOrder());
     streams = new ClosingStreams(Ticker.systemTicker());
     // With one stream. The client stops several one after the other, and each would go on receiving
     // what the others give back, which uses up delivery attempts.
@@ -128,15 +128,6 @@ public class SubscriptionConsumer extends DefaultConsumer {
                     .build())
             .build();
     subscriber.startAsync();
-  }
-
-  /** It raises no alert, because this consumer may not need the order. */
-  private void warnOfIgnoredOrder() {
-    if (properties.keepOrder() && !hasWarnedOfOrder.getAndSet(true)) {
-      log.warn(
-          "Messages have ordering keys, but {} has no message ordering, so they are applied in any order. If order matters, move to a subscription that has it (docs/change-a-running-system.md). Otherwise, set twinbox.consume.keep-order=false to turn this warning off.",
-          subscription);
-    }
   }
 
   /** Subscribes again if the subscription could not be read. The client itself retries outages. */

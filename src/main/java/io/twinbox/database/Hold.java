@@ -31,6 +31,7 @@ public final class Hold {
   private final String consumer;
   private volatile State state = new State(false, null, 0, 0);
   private String instance;
+  private String address;
   private long beat;
 
   /** Tracks the hold for a consumer, or for the dispatcher if {@code consumer} is empty. */
@@ -39,11 +40,12 @@ public final class Hold {
     this.check = check;
     this.obeys = settings.hold();
     this.instance = settings.instance();
+    this.address = settings.address();
     this.consumer = consumer;
   }
 
   static Hold ignored(JdbcClient jdbc) {
-    return new Hold(jdbc, new RestoreCheck(null), new RestoreProperties(false, ""), "");
+    return new Hold(jdbc, new RestoreCheck(null), new RestoreProperties(false, "", null), "");
   }
 
   /**
@@ -78,6 +80,10 @@ public final class Hold {
 
   private void checkDatabase(UUID process) {
     try {
+      if (address != null) {
+        jdbc.sql("SELECT twinbox_check_address(?)").param(address).query().singleRow();
+        address = null;
+      }
       jdbc.sql("SELECT twinbox_check_database(nullif(?, ''), ?, NULL)")
           .params(instance, process)
           .query()

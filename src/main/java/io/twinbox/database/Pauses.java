@@ -1,7 +1,9 @@
 package io.twinbox.database;
 
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.LogAndRetry;
+import io.twinbox.files.Folders;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -25,7 +27,10 @@ class Pauses {
 
   @Bean
   @ConditionalOnRouteSet("consume")
-  Pause consumePause(@Value("${twinbox.consumer}") String consumer) {
+  Pause consumePause(@Value("${twinbox.consumer}") String consumer, TwinboxProperties properties) {
+    if (Folders.hasCall(properties.topicDir())) {
+      DatabaseAddress.requireNameBehindProxy(jdbc, restores);
+    }
     return follow("consume", consumer, new Hold(jdbc, check, restores, consumer));
   }
 

@@ -1,5 +1,6 @@
 package io.twinbox.files;
 
+import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import io.twinbox.files.SqlText.Dialect;
 import java.io.IOException;
@@ -26,6 +27,9 @@ public final class Folders {
   public static final String SAMPLE_ROWS = "sample-rows.sql";
 
   private static final String TOPICS = "topics";
+
+  /** The project's root in a pod, which has one folder and the jars. */
+  private static final Path IN_IMAGE = Path.of("/etc/twinbox");
 
   /** Matches files to ignore: Emacs lock files (.#name) and macOS metadata files (._name). */
   private static final Pattern SIDECAR_FILE = Pattern.compile("\\.[#_].*");
@@ -80,7 +84,13 @@ public final class Folders {
 
   /** Searches upwards within the Git repository for the folder that contains topics/. */
   public static Optional<Path> project(Path dir) {
-    return nearestWithTopics(absolute(dir)).or(() -> nearestWithTopics(real(dir)));
+    return nearestWithTopics(absolute(dir))
+        .or(() -> nearestWithTopics(real(dir)))
+        .filter(
+            root ->
+                absolute(dir).startsWith(root.resolve(TOPICS))
+                    || hasSameOwner(root.resolve(TOPICS), dir)
+                    || isSame(root, dir));
   }
 
   public static boolean mayBelongToProject(Path dir) {
@@ -155,19 +165,46 @@ public final class Folders {
   }
 
   public static List<Path> tables(Path dir) {
-    List<Path> files = new ArrayList<>(isRepositoryRoot(dir) ? List.of() : tables(above(dir)));
-    Stream.of(TABLES, SAMPLE_ROWS).map(dir::resolve).filter(Files::exists).forEach(files::add);
-    return files;
+    return Lists.reverse(upToRoot(dir)).stream()
+        .flatMap(folder -> Stream.of(TABLES, SAMPLE_ROWS).map(folder::resolve))
+        .filter(Files::exists)
+        .toList();
   }
 
   /** Returns the jars in the nearest lib/ directory that has any, searching upwards. */
   public static List<Path> jars(Path dir) {
-    if (absolute(dir).getParent() == null) {
-      // Stop at the file system's root, because /lib belongs to the operating system.
-      return List.of();
+    return upToRoot(dir).stream()
+        .map(folder -> list(folder.resolve("lib"), "[!.]*.jar"))
+        .filter(jars -> !jars.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  /**
+   * Returns a folder and those above it, up to the project's root. That is the folder that has
+   * topics/, or else the root of the owner's Git repository, or else the topic's folder.
+   */
+  private static List<Path> upToRoot(Path dir) {
+    List<Path> folders = new ArrayList<>();
+    for (Path folder = dir; absolute(folder).getParent() != null; folder = above(folder)) {
+      folders.add(folder);
+      if (absolute(dir).startsWith(absolute(folder.resolve(TOPICS)))
+          || (Files.exists(folder.resolve(".git")) && hasSameOwner(folder.resolve(".git"), dir))
+          || absolute(folder).equals(IN_IMAGE)) {
+        return folders;
+      }
     }
-    List<Path> jars = list(dir.resolve("lib"), "[!.]*.jar");
-    return jars.isEmpty() && !isRepositoryRoot(dir) ? jars(above(dir)) : jars;
+    boolean isInTopic =
+        list(above(dir), OWN_FILES).stream().anyMatch(file -> hasSameOwner(file, dir));
+    return isInTopic ? List.of(dir, above(dir)) : List.of(dir);
+  }
+
+  private static boolean hasSameOwner(Path one, Path other) {
+    try {
+      return Files.getOwner(one).equals(Files.getOwner(other));
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private static boolean isRepositoryRoot(Path dir) {

@@ -1,6 +1,7 @@
 package io.twinbox.serve;
 
 import io.twinbox.config.TopicSettings;
+import io.twinbox.database.DatabaseAddress;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
@@ -120,6 +121,9 @@ public final class ProjectService implements AutoCloseable {
     overrides.put("twinbox.produce.interval", "schedule");
     overrides.put("management.metrics.tags.folder", project.relativize(folder.dir()).toString());
     overrides.put("camel.main.name", folder.name());
+    overrides.put(
+        "twinbox.restore.address",
+        DatabaseAddress.of(own.getRequiredProperty("spring.datasource.url")));
     overrides.put(Connections.POOL_SIZE, String.valueOf(pool));
     overrides.put(
         CONCURRENCY,

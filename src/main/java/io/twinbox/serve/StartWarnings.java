@@ -36,13 +36,7 @@ final class StartWarnings {
               "The parameter options in SPRING_DATASOURCE_URL replaces Twinbox's session settings, so a frozen process can keep its locks for hours",
               "Remove it. Select a schema with currentSchema, and set anything else with ALTER ROLE ... SET."));
     }
-    if (settings.getProperty("twinbox.restore.instance", "").isBlank()
-        && settings.getProperty("twinbox.restore.hold", Boolean.class, true)) {
-      warnings.add(
-          new Finding(
-              "The database server has no instance name, so a clone of its disk would not be put on hold, and could charge customers twice",
-              "Set TWINBOX_RESTORE_INSTANCE to any name, and give each copy of the server another one."));
-    }
+
     if (settings.containsProperty(StandIn.URL_FOR_SERVE)) {
       warnings.add(
           new Finding(

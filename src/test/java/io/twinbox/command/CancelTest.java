@@ -189,10 +189,13 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void schedulingAnEventAgainForAMuchLaterTimeWarnsThatTheNewTimeIsIgnored() throws SQLException {
+  void schedulingAnEventAgainForAMuchLaterTimeRaisesTheAlarmOfAChangedRow() throws SQLException {
     neverRestored();
     assertThat(warningOf(schedule("0")) + warningOf(schedule("23 hours"))).isEmpty();
-    assertThat(warningOf(schedule("25 hours"))).contains("keeps that time");
+    assertThat(count("produce_changed")).isZero();
+    assertThat(warningOf(schedule("25 hours"))).contains("has no effect");
+    assertThat(count("produce_changed_summary() WHERE advice LIKE '%another time%'")).isOne();
+    jdbc.execute("TRUNCATE produce_changed");
     jdbc.execute(MOVE);
     assertThat(warningOf(schedule("0")) + warningOf(PUT)).isEmpty();
     assertThat(count("produce_changed")).isZero();

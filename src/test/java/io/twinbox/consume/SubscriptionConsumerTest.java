@@ -26,12 +26,9 @@ import org.apache.camel.Consumer;
 import org.apache.camel.spi.RouteController;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Status;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -203,18 +200,15 @@ class SubscriptionConsumerTest extends TwinboxTest {
         .hasSizeLessThanOrEqualTo(2);
   }
 
-  /** On a subscription without ordering, and on one whose order need not be kept. */
   @ParameterizedTest
-  @CsvSource({"false, true", "true, false"})
-  @ExtendWith(OutputCaptureExtension.class)
-  void laterMessagesOfAnOrderingKeyDoNotWaitUnlessOrderIsWanted(
-      boolean ordered, boolean keepOrder, CapturedOutput log) throws Exception {
+  @ValueSource(booleans = {false, true})
+  void laterMessagesOfAnOrderingKeyDoNotWaitUnlessOrderIsWanted(boolean ordered) throws Exception {
     createTopicAndSubscription(ordered);
     topicFile(
         "post.sql",
         "INSERT INTO effect SELECT what FROM convert_from(:#${body}, 'UTF8') AS what WHERE 1 /"
             + " strpos(what, 'paid') = 1");
-    start("consume", "twinbox.consume.keep-order=" + keepOrder, "twinbox.consume.max-attempts=1");
+    start("consume", "twinbox.consume.keep-order=false", "twinbox.consume.max-attempts=1");
 
     publish(
         Stream.of("issued", "paid")
@@ -224,8 +218,6 @@ class SubscriptionConsumerTest extends TwinboxTest {
     eventually().until(() -> count("inbox_dead WHERE holds_back = 0") == 1 && backlog() == 0);
     eventually().until(() -> count("effect") >= 1);
     assertThat(effects()).containsExactly("paid");
-    assertThat(log.toString().lines().filter(line -> line.contains("has no message ordering")))
-        .hasSize(ordered ? 0 : 1);
   }
 
   private interface Operation {

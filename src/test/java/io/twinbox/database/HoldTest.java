@@ -1,6 +1,7 @@
 package io.twinbox.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.anyString;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.spy;
@@ -16,9 +17,16 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 class HoldTest extends TwinboxTest {
 
   private Pause process(boolean obeys, String instance) {
+    return process(new RestoreProperties(obeys, instance, null));
+  }
+
+  private Pause serveAt(String url) {
+    return process(new RestoreProperties(true, "", DatabaseAddress.of("jdbc:postgresql://" + url)));
+  }
+
+  private Pause process(RestoreProperties settings) {
     JdbcClient client = JdbcClient.create(jdbc);
-    Hold hold =
-        new Hold(client, new RestoreCheck(null), new RestoreProperties(obeys, instance), "");
+    Hold hold = new Hold(client, new RestoreCheck(null), settings, "");
     Pause process = new Pause(client, "dispatch", TOPIC, hold, System::nanoTime);
     process.refresh();
     return process;
@@ -53,6 +61,49 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
+  void aNewAddressCausesAHoldUnlessAnotherProcessRunsInThisDatabase() {
+    assertThat(serveAt("db/shop?password=hush").allowsWork()).isTrue();
+    assertThat(serveAt("pooler/shop").allowsWork()).isTrue();
+    assertThat(count("twinbox_database WHERE addresses = '{db:5432/shop,pooler:5432/shop}'"))
+        .isOne();
+    String beforeTheSnapshot = "UPDATE twinbox_process SET seen_at = pg_postmaster_start_time()";
+    jdbc.execute(beforeTheSnapshot);
+    assertThat(serveAt("DB:5432/shop").allowsWork()).isTrue();
+    jdbc.execute(beforeTheSnapshot);
+
+    assertThat(serveAt("snapshot/shop").allowsWork()).isFalse();
+
+    jdbc.execute("SELECT twinbox_end_hold(held_at, NULL, 'moved') FROM twinbox_hold");
+    jdbc.execute(beforeTheSnapshot);
+    assertThat(serveAt("snapshot/shop").allowsWork()).isTrue();
+  }
+
+  @Test
+  void aRestoreThatACommandHasFinishedIsNotHeldAgainForItsAddress() {
+    serveAt("db/shop");
+    isHeldAfter(null, "operator");
+    jdbc.execute(
+        "TRUNCATE twinbox_process; SELECT twinbox_end_hold(held_at, NULL, 'restored') FROM twinbox_hold");
+
+    assertThat(serveAt("restored/shop").allowsWork()).isTrue();
+  }
+
+  @Test
+  void aProxyOnLoopbackNeedsAnInstanceName() {
+    JdbcClient client = JdbcClient.create(jdbc);
+    String proxy = "localhost:1/shop";
+
+    assertThatThrownBy(
+            () ->
+                DatabaseAddress.requireNameBehindProxy(
+                    client, new RestoreProperties(true, "", proxy)))
+        .hasMessageContaining("behind a proxy");
+    DatabaseAddress.requireNameBehindProxy(client, new RestoreProperties(true, "a", proxy));
+    DatabaseAddress.requireNameBehindProxy(
+        client, new RestoreProperties(true, "", DatabaseAddress.of(databaseUrl)));
+  }
+
+  @Test
   void afterAFailoverProcessingResumesUnlessAProcessReportsLostData() {
     process(true, "");
     UUID old = onlyProcess();
@@ -77,7 +128,7 @@ class HoldTest extends TwinboxTest {
   @Test
   void aPauseRequestedDuringARestoreTakesEffectBeforeAnyWorkResumes() {
     JdbcClient client = spy(JdbcClient.create(jdbc));
-    Hold hold = new Hold(client, new RestoreCheck(null), new RestoreProperties(true, ""), "");
+    Hold hold = new Hold(client, new RestoreCheck(null), new RestoreProperties(true, "", null), "");
     Pause process = new Pause(client, "dispatch", TOPIC, hold, System::nanoTime);
     isHeldAfter(null, "operator");
     process.refresh();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.errors.StartupException;
-import io.twinbox.testing.Manual;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.util.List;
@@ -14,12 +13,8 @@ import org.apache.camel.CamelContext;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 class MigrationsTest extends TwinboxTest {
 
@@ -143,48 +138,6 @@ class MigrationsTest extends TwinboxTest {
       assertThat(twinbox.exitCode()).isOne();
       assertThat(twinbox.output()).contains("read replica").doesNotContain("PASSWORD");
     }
-  }
-
-  @Test
-  @Tag("slow")
-  @ExtendWith(OutputCaptureExtension.class)
-  void aRoleWithDefaultPrivilegesIsNamedUntilItsAccessIsRevoked(CapturedOutput log) {
-    String url = createEmptyDatabase();
-    JdbcTemplate shared = new JdbcTemplate(dataSource(url));
-    shared.execute(
-        """
-        CREATE ROLE web_reader; CREATE ROLE web_caller; CREATE ROLE web_emitter;
-        ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO web_reader;
-        ALTER DEFAULT PRIVILEGES GRANT ALL ON FUNCTIONS TO web_caller;
-        CREATE TABLE product (id int)
-        """);
-
-    stop(start("dispatch", "spring.datasource.url=" + url));
-
-    assertThat(log).contains("functions: web_caller, web_reader. They may");
-    String canRead = "SELECT has_table_privilege('web_reader', ?, 'SELECT')";
-    assertThat(shared.queryForObject(canRead, Boolean.class, "pubsub_outbox")).isTrue();
-
-    String statements = Manual.block("../SECURITY", "Default privileges", "sql");
-    shared
-        .queryForList(
-            statements.replace("anon, authenticated", "web_reader, web_caller"), String.class)
-        .forEach(shared::execute);
-    shared.execute(
-        "SELECT twinbox_allow_emit('web_emitter'); GRANT SELECT ON pubsub_outbox TO web_emitter");
-    stop(start("dispatch", "spring.datasource.url=" + url));
-
-    assertThat(log).containsOnlyOnce("Default privileges or");
-    assertThat(
-            shared.queryForList(
-                """
-                SELECT table_name FROM information_schema.table_privileges WHERE grantee = 'web_reader'
-                UNION
-                SELECT routine_name FROM information_schema.routine_privileges
-                WHERE grantee = 'web_caller' AND specific_name IN (SELECT proname || '_' || oid FROM pg_proc WHERE prosecdef)
-                """,
-                String.class))
-        .containsExactly("product");
   }
 
   private void migrate(String schemas) {

@@ -9,14 +9,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -80,8 +85,52 @@ class SeparateRunsTest extends TwinboxTest {
     assertThat(count("pubsub_outbox")).isEqualTo(5);
 
     produce();
-    assertThat(backfill("twinbox.source=new")).isZero();
-    assertThat(count("pubsub_outbox")).isEqualTo(10);
+    assertThat(backfill("twinbox.source=new")).as("After a rollback").isNotZero();
+    assertThat(count("pubsub_outbox")).isEqualTo(5);
+  }
+
+  /** Each name keeps its own twinbox.produce.from, as in a commit that is reverted. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void noSequenceOfRenamesRefusedRunsAndRollbacksEmitsARowTwice(long seed) {
+    Random random = new Random(new Random(seed).nextLong());
+    Map<String, String> from = new HashMap<>();
+    produce();
+    jdbc.execute(
+        "SELECT twinbox_accept_name('twinbox.source', 'orders', name, 'test') FROM unnest('{a,b,c}'::text[]) AS name");
+    for (int row = 0; row < 8; row++) {
+      addRows(row, row + 1, "2026-03-01T1%d:00:00Z".formatted(row));
+      String source = List.of("a", "b", "c").get(random.nextInt(row < 4 ? 2 : 3));
+      boolean followsAdvice = row == 7 || random.nextBoolean();
+      while (!produces(source, from.getOrDefault(source, "2026-01-01T00:00:00Z"))
+          && followsAdvice) {
+        from.put(
+            source,
+            jdbc.queryForObject(
+                "SELECT substring(error FROM 'produce.from=(\\S+)') FROM produce_run ORDER BY started_at DESC LIMIT 1",
+                String.class));
+      }
+    }
+
+    assertThat(jdbc.queryForList("SELECT event_key FROM pubsub_outbox", Integer.class))
+        .as("-Dseeds=%d", seed)
+        .containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6, 7);
+  }
+
+  static LongStream seeds() {
+    String[] range = System.getProperty("seeds", "1").split("-", -1);
+    return LongStream.rangeClosed(
+        Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
+  }
+
+  private boolean produces(String source, String from) {
+    return SpringApplication.exit(
+            start(
+                "produce",
+                "twinbox.source=" + source,
+                "twinbox.produce.from=" + from,
+                "bigquery.emulator.host=" + bigQuery.url()))
+        == 0;
   }
 
   @Test
