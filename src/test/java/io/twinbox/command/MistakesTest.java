@@ -71,7 +71,7 @@ class MistakesTest extends CommandTestBase {
           call   | to: '{{provider.url}}?authPasword=a'                       | is not an option
           call   | to: '{{provider.url}}?auth_password=a'                      | is not an option
           call   | setHeader: {name: CamelHttpQuery, constant: a=1}, to: '{{provider.url}}' | is a GET
-          call   | to: '{{provider.url}}/charges', to: '{{provider.url}}/transfers' | same Idempotency-Key
+          call   | to: '{{provider.url}}/charges', to: '{{provider.url}}/transfers' | same idempotency key
           """)
   void aMistakeInARouteStopsItsConsumerButNoOtherProcess(String file, String steps, String problem)
       throws IOException {

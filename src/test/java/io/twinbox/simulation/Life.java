@@ -49,7 +49,8 @@ final class Life {
     ROW_WITHOUT_KEY,
     OWN_DATABASE,
     BROKEN_CONSUMER,
-    REMOVED_TOPIC
+    REMOVED_TOPIC,
+    UNORDERED_SUBSCRIPTION
   }
 
   final Set<Incident> incidents = new TreeSet<>();
@@ -228,6 +229,7 @@ final class Life {
       }
       case OWN_DATABASE -> consumeFromAnotherDatabase();
       case BROKEN_CONSUMER -> breakHandler((Ledger) part);
+      case UNORDERED_SUBSCRIPTION -> loseOrder((Ledger) part);
       case REMOVED_TOPIC -> removeTopicWithScheduledEvents();
     }
     return true;
@@ -263,7 +265,7 @@ final class Life {
                       .orders.stream().allMatch(it -> project.published.contains(it.number()));
           case NEW_CONSUMER -> part instanceof Source && project.parts.size() < 7;
           case ROW_WITHOUT_KEY -> schedule != null;
-          case BROKEN_CONSUMER ->
+          case BROKEN_CONSUMER, UNORDERED_SUBSCRIPTION ->
               part instanceof Ledger
                   && Stream.of(project.sourcesOf(part)).anyMatch(it -> it.schedule == null);
           case RETURN -> !(part instanceof Ledger ledger && ledger.isGivenUp);
@@ -307,6 +309,15 @@ final class Life {
         "INSERT INTO simulation.faulty_handler VALUES (?)", "broken " + ledger.name);
     Source service = project.sourcesOf(ledger)[0];
     for (int i = 0; i < 12; i++) {
+      project.place(service, project.now, service.topic);
+    }
+  }
+
+  private void loseOrder(Ledger ledger) {
+    ledger.hasBeenBroken = true;
+    ledger.lacksOrdering = !ledger.settings.containsKey("twinbox.consume.keep-order");
+    Source service = project.sourcesOf(ledger)[0];
+    for (int i = 0; i < 6; i++) {
       project.place(service, project.now, service.topic);
     }
   }

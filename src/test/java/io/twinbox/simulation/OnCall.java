@@ -70,6 +70,10 @@ final class OnCall {
       giveUp(part, advice);
     } else if (advice.contains("nothing tries its stored messages")) {
       project.deploy(part);
+    } else if (advice.contains("no message ordering")) {
+      ((Ledger) part).lacksOrdering = false;
+      part.settings.put(find("`([\\w.-]+)=false`", advice), false);
+      project.deploy(part);
     } else if (advice.contains("twinbox failures")) {
       mendHandler((Ledger) part, advice);
     } else if (advice.contains("Add totals")) {

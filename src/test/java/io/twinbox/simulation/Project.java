@@ -96,6 +96,7 @@ final class Project implements AutoCloseable {
     boolean isStopped;
     boolean losesNext;
     boolean hasBeenBroken;
+    boolean lacksOrdering;
     boolean isGivenUp;
 
     Ledger(String name, String topic, boolean hasOwnKey, boolean hasFilter) {
@@ -323,7 +324,11 @@ final class Project implements AutoCloseable {
             tell("%s loses order %d".formatted(ledger.name, order));
             ledger.losesNext = false;
           } else {
-            ledger.backlog.add(message);
+            // OrderingKeys marks the messages of a subscription without ordering like this.
+            ledger.backlog.add(
+                ledger.lacksOrdering
+                    ? message.toBuilder().putAttributes("CamelTwinboxUnordered", "").build()
+                    : message);
           }
         }
       }

@@ -46,12 +46,21 @@ final class TestedCall {
       Map<String, String> values = new HashMap<>();
       for (String name : headers) {
         Header header = head.getFirstHeader(name);
-        values.put(name, header == null ? null : header.getValue());
+        // The HTTP client adds this header later.
+        boolean isOfBody = name.equalsIgnoreCase("Content-Type") && head.getEntity() != null;
+        values.put(
+            name,
+            isOfBody
+                ? head.getEntity().getContentType()
+                : header == null ? null : header.getValue());
       }
       Map<String, String> form = new HashMap<>();
       fields.forEach(name -> form.put(name, null));
       if (head.getEntity() != null && BodyEncoder.isForm(head.getEntity().getContentType())) {
-        WWWFormCodec.parse(body, StandardCharsets.UTF_8)
+        WWWFormCodec.parse(
+                body,
+                ContentType.parse(head.getEntity().getContentType())
+                    .getCharset(StandardCharsets.UTF_8))
             .forEach(field -> form.put(field.getName(), field.getValue()));
       }
       return ImmutableMap.of(

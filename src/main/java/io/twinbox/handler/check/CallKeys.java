@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.component.sql.SqlEndpoint;
@@ -219,11 +221,15 @@ public final class CallKeys {
         && !IdempotencyKeys.fetchesToken(url, body)) {
       List<Header> sent = new ArrayList<>();
       headers.forEach((name, value) -> sent.add(new BasicHeader(name, value)));
+      // A service that gets such a field, as Square does, ignores the headers.
+      Set<String> own = IdempotencyKeys.inFields(body, "idempoten").collect(Collectors.toSet());
+      Set<String> keys = IdempotencyKeys.in(sent, url, body, EVENT);
+      String host = address.replaceAll("^\\w+:/*|(:443)?([/?].*)?$", "").toLowerCase(Locale.ROOT);
       Request request =
           new Request(
               step,
-              address.replaceAll("^\\w+:/*|[/?].*", ""),
-              IdempotencyKeys.in(sent, url, body, EVENT),
+              host,
+              own.isEmpty() || keys.toString().contains(Symbols.CHANGES) ? keys : own,
               conditions);
       all.add(request);
       if (earlier.stream().anyMatch(request::collidesWith)) {

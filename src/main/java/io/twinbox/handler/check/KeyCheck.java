@@ -9,7 +9,7 @@ import org.apache.camel.model.RouteDefinition;
 /** Finds the requests of a call whose idempotency keys can change, or do not tell them apart. */
 public final class KeyCheck {
   public static final String EXCEPTION =
-      " If the request only reads, or the service does not use this value as a key in that way, add the option allowAnyKey=true.";
+      " If a request only reads, or its service does not use these keys, add allowAnyKey=true to that request (docs/write-a-request.md#rules-for-idempotency-keys).";
 
   private KeyCheck() {}
 
@@ -33,13 +33,13 @@ public final class KeyCheck {
     } else if (!keys.contains(Symbols.OF_MESSAGE)) {
       return Finding.at(
           request.step(),
-          "this request has the same Idempotency-Key for every event, so the service may act only on the first",
+          "this request has the same idempotency key for every event, so the service may act only on the first",
           "Write `simple: ${header.Idempotency-Key}/NAME`." + EXCEPTION);
     }
     return collides
         ? Finding.at(
             request.step(),
-            "this request has the same Idempotency-Key as an earlier one, so the service may skip it and repeat its first response",
+            "this request has the same idempotency key as an earlier one, so the service may skip it and repeat its first response",
             "Set the key before each request, to `${header.Idempotency-Key}/NAME` or, in a `split`, to `${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}`."
                 + EXCEPTION)
         : null;

@@ -91,7 +91,7 @@ final class Symbols {
 
   /** Returns the result of a lookup, with a field for each column that can change. */
   String lookUp(String sql) {
-    String columns = sql.split("(?i)\\bFROM\\s+[\\w.\"]++(?!\\s*[()])", 2)[0];
+    String columns = sql.split("(?i)\\bFROM\\s+[\\w.\"]++(?!\\s*[()])|\\bWHERE\\b", 2)[0];
     return CHANGING_COLUMN
         .matcher(columns)
         .results()

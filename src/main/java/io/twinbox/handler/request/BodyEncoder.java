@@ -40,6 +40,15 @@ public final class BodyEncoder {
   static Object encode(Object body, String contentType) {
     ContentType type = ContentType.parseLenient(contentType);
     Charset declared = type == null ? null : type.getCharset();
+    if (body instanceof String text
+        && isForm(contentType)
+        && declared != null
+        && !declared.equals(UTF_8)
+        && text.matches("(?s).*%[C-F]\\w%[89AB].*")) {
+      throw new IllegalArgumentException(
+          "The request was not sent, because a form template is encoded in UTF-8. For %s, build the form with `map`"
+              .formatted(declared));
+    }
     if (!(body instanceof Map || body instanceof Collection)) {
       return body instanceof String text
           ? encode(text, declared == null ? Xml.charsetOf(text) : declared)

@@ -8,6 +8,7 @@ import com.google.common.hash.Hashing;
 import io.twinbox.handler.template.Texts;
 import java.net.URLEncoder;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -28,14 +29,18 @@ public final class IdempotencyKeys {
   private static final Pattern FIELD =
       Pattern.compile(
           Texts.KEY_NAME
-              + "(?:%5D|[\\]\"'])?(?:\\s*[:,=]\\s*\"([^\"]*)|=([^&]*)|>([^<]*)|\\s*[:,]\\s*([^,)}]*))");
+              + "(?:%5D|[\\]\"'])?(?:\\s*[:,=]\\s*\"([^\"]*)|=([^&]*)|(?:\\s[^<>]*)?>(?:<!\\[CDATA\\[)?([^<]*)|\\s*[:,]\\s*([^,)}]*))");
 
   /** A service that has such a header of its own ignores {@link #HEADER}. */
   private static final Pattern OWN_HEADER =
       Pattern.compile("(?i)(?!" + HEADER + "$).*idempoten.*key|PayPal-Request-Id");
 
   private static final Pattern TOKEN_URL =
-      Pattern.compile("(?i)/(oauth2?/[^?]*|(access_?)?token|login)/?(\\?|$)");
+      Pattern.compile(
+          "(?i)/(oauth2?/[^?]*|(?<!payments/|charges/)(access_?|get-?)?token|login|sign-?in|auth(enticate)?)/?(\\?|$)");
+
+  /** Matches notes that a service stores, and in which it does not look for a key. */
+  private static final Pattern METADATA = Pattern.compile("(?i)metadata\\W[^)}&]*");
 
   /** The characters that are safe in a header. The HTTP client turns the rest into ? or a space. */
   private static final CharMatcher SENDABLE =
@@ -63,12 +68,19 @@ public final class IdempotencyKeys {
             .filter(it -> isKey(it, eventKey) || it.getName().equalsIgnoreCase("webhook-id"))
             .filter(it -> !(hasOwn && it.getName().equalsIgnoreCase(HEADER)))
             .map(Header::getValue);
-    Stream<String> inFields =
-        Stream.of(url, body)
-            .flatMap(text -> FIELD.matcher(text).results())
-            .flatMap(field -> IntStream.rangeClosed(1, field.groupCount()).mapToObj(field::group))
-            .filter(value -> value != null && !value.isBlank());
-    return Stream.concat(inHeaders, inFields).collect(toCollection(TreeSet::new));
+    return Stream.of(inHeaders, inFields(url, ""), inFields(body, ""))
+        .flatMap(keys -> keys)
+        .collect(toCollection(TreeSet::new));
+  }
+
+  /** Returns the keys in the fields whose names begin with the prefix, in any case. */
+  public static Stream<String> inFields(String text, String prefix) {
+    return FIELD
+        .matcher(METADATA.matcher(text).replaceAll(""))
+        .results()
+        .filter(field -> field.group().toLowerCase(Locale.ROOT).startsWith(prefix))
+        .flatMap(field -> IntStream.rangeClosed(1, field.groupCount()).mapToObj(field::group))
+        .filter(value -> value != null && !value.isBlank());
   }
 
   static String removeFrom(String text) {

@@ -21,7 +21,6 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
-import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.http.io.entity.BufferedHttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.io.entity.StringEntity;
@@ -88,12 +87,13 @@ public final class ObservedRequest {
   /**
    * Returns whether an outage is that of the request's host, and not of the proxy or the token
    * endpoint. A proxy works if it has answered without asking for a login, or has opened a tunnel.
+   * Smokescreen also refuses a host with 407.
    */
   boolean blamesHost(Exception failure) {
     boolean proxyWorks =
         received == null
             ? !connecting || Causes.any(failure, SSLException.class::isInstance)
-            : received.getCode() != 407 || !received.containsHeader(HttpHeaders.PROXY_AUTHENTICATE);
+            : received.getCode() != 407 || received.containsHeader("X-Smokescreen-Error");
     return !awaitsToken && (!hasProxy || proxyWorks);
   }
 

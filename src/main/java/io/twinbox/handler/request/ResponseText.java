@@ -38,7 +38,10 @@ final class ResponseText {
         named != null
             ? named
             : Charset.forName(XmlStreamReader.builder().setInputStream(in).get().getEncoding());
-    return charset.equals(UTF_8) && !bytes.startsWith(ByteString.copyFromUtf8("<?xml"))
+    boolean hasDeclaration = bytes.startsWith(ByteString.copyFromUtf8("<?xml"));
+    // .NET declares UTF-16 in documents that it then sends in UTF-8.
+    charset = hasDeclaration && charset.name().startsWith("UTF") ? UTF_8 : charset;
+    return charset.equals(UTF_8) && !hasDeclaration
         ? bytes
         : ByteString.copyFromUtf8(
             Xml.DECLARATION

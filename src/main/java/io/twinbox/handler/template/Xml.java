@@ -4,6 +4,7 @@ import com.google.common.xml.XmlEscapers;
 import io.twinbox.handler.template.Format.Place;
 import io.twinbox.handler.template.Piece.Value;
 import java.nio.charset.Charset;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -82,6 +83,11 @@ public final class Xml {
   static String escape(Piece piece, Place place) {
     String value = piece.readable();
     Position position = position(place.before());
+    if (piece instanceof Value v && v.object() instanceof Map) {
+      throw new IllegalArgumentException(
+          "In an XML template, %s is an object. Insert its fields one by one"
+              .formatted(v.source()));
+    }
     if (FORBIDDEN.matcher(value).find()
         || (position == Position.TAG && !value.matches("[\\p{L}\\w:.-]*"))) {
       throw new IllegalArgumentException(

@@ -77,6 +77,8 @@ class AsWrittenTest extends CallRouteFixture {
           """
           setBody: {simple: '${body[refund]}'} ;; marshal: {json: {}}             | is null
           setBody: {simple: '${body[amount]}'} ;; to: dataformat:jackson:marshal  | is null
+          setBody: {simple: '<n>${body[lines][0]}</n>'}                           | is an object
+          setHeader: {name: Content-Type, constant: 'application/x-www-form-urlencoded; charset=ISO-8859-1'} ;; setVariable: {name: a, simple: '${uppercase(ü)}'} ;; setBody: {simple: 'a=${variable.a}'} | with `map`
           marshal: {json: {}, variableSend: none}                                 | is null
           $FORM                                                                   | a field that is null
           $FORM ;; setBody: {simple: '${map(lines, ${body[lines]})}'}             | a field that is null

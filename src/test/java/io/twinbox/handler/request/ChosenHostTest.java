@@ -23,7 +23,7 @@ class ChosenHostTest extends CallRouteFixture {
           true  | ${header.up}        |                      | 401 |
           true  | ${header.url}       | proxyPort=OPEN       | 502 |
           true  | ${header.url}       | proxyPort=OPEN       | 407 | X-Smokescreen-Error
-          false | ${header.url}       | proxyPort=OPEN       | 407 | Proxy-Authenticate
+          false | ${header.url}       | proxyPort=OPEN       | 407 |
           false | ${header.url}       | proxyPort=CLOSED     | 200 |
           false | ${header.tls}       | proxyPort=CLOSED     | 200 |
           false | ${header.up}        | oauth2TokenEndpoint=http://127.0.0.1:CLOSED&oauth2ClientId=a&oauth2ClientSecret=b | 200 |

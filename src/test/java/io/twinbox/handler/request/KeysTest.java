@@ -53,6 +53,7 @@ class KeysTest extends CallRouteFixture {
         "setVariable: {name: a, simple: '${uuid}'} ;; setBody: {simple: '{\"a\": {\"b\": 1}, \"idempotencyKey\": \"${variable.a}\"}'}",
         "setBody: {simple: 'a=1&idempotency_key=${uuid}'}",
         "setBody: {simple: '<pay><RequestID>${uuid}</RequestID></pay>'}",
+        "setBody: {simple: '<pay><RequestId xmlns=\"urn:a\"><![CDATA[${uuid}]]></RequestId></pay>'}",
         "to: {uri: 'sql:SELECT gen_random_uuid()?outputType=SelectOne', variableReceive: a} ;; $KEY '${variable.a}'}",
         "to: 'sql:SELECT 1 AS a, CAST(now() AS text) AS b?outputType=SelectOne' ;; $KEY '${body[b]}'}"
       })
@@ -79,6 +80,10 @@ class KeysTest extends CallRouteFixture {
         "$POST ;; setBody: {simple: '${map(metadata, ${map(idempotency_key, $EVENT)})}'} ;; $OTHER",
         "filter: {simple: \"${header.a} == 'x'\", steps: [$POST]} ;; filter: {simple: \"${header.b} == 'y'\", steps: [$OTHER]}",
         "split: {simple: '${body}', steps: [$KEY '$EVENT/a'}, $POST]}",
+        "split: {simple: '${body}', steps: [setBody: {simple: '${map(metadata, ${map(request_id, ${body[sku]})})}'}, $POST]}",
+        "setBody: {simple: '${map(idempotency_key, 7b0f3ec5)}'} ;; $POST",
+        "setBody: {simple: '${map(idempotency_key, $EVENT)}'} ;; $POST ;; setBody: {simple: '${map(idempotency_key, $EVENT)}'} ;; $KEY '$EVENT/b'} ;; $OTHER",
+        "to: PROVIDER/payments/token ;; $POST",
         "setHeader: {name: Idempotency-Key, constant: '$EVENT/a'} ;; $POST",
         "split: {simple: '${body}', steps: [$KEY 'line-$INDEX'}, $POST]}"
       })
@@ -87,7 +92,7 @@ class KeysTest extends CallRouteFixture {
         .as(steps)
         .singleElement()
         .asString()
-        .contains("same Idempotency-Key");
+        .contains("same idempotency key");
   }
 
   @ParameterizedTest

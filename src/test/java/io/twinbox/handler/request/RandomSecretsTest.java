@@ -200,7 +200,8 @@ class RandomSecretsTest extends CallRouteFixture {
 
     call(
         "- setBody: {simple: '${map(idempotency_key, ${properties:shop.name}, a, ${properties:shop.key})}'}\n"
-            + CHARGE,
+            + CHARGE
+            + "?allowAnyKey=true",
         Map.of());
 
     assertThat(request().body()).isEqualTo("{\"idempotency_key\":\"a\\n\",\"a\":\"b\"}");

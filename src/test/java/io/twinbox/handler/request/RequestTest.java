@@ -495,7 +495,7 @@ class RequestTest extends CallRouteFixture {
         .singleElement()
         .returns(5, Finding::line)
         .asString()
-        .contains("same Idempotency-Key");
+        .contains("same idempotency key");
     call("- to: PROVIDER/orders\n" + CHARGE + recipe("?allowAnyKey=true"), Map.of());
     assertThat(provider.requests())
         .extracting(it -> it.path() + " " + it.key())

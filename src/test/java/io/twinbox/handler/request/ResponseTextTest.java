@@ -28,6 +28,7 @@ class ResponseTextTest extends CallRouteFixture {
           application/json; charset=unknown    | UTF-8      | false | {"name":"Müller"}
           text/xml                             | ISO-8859-1 | false | <?xml version="1.0" encoding="ISO-8859-1"?><name>Müller</name>
           application/soap+xml                 | UTF-16BE   | true  | <?xml version="1.0" encoding="UTF-16"?><name>Müller</name>
+          text/xml                             | UTF-8      | false | <?xml version="1.0" encoding="utf-16"?><name>Müller</name>
           text/xml; charset=utf-8              | UTF-8      | false | <?xml version="1.0" encoding="utf-16"?><name>Müller</name>
           """)
   void stepsAndTheHandlerGetTheTextThatTheServiceMeant(
