@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +39,7 @@ class DevJarIT {
     run("init", project.toString(), "--query", "--no-deploy");
     Files.writeString(
         project.resolve("topics/orders/topic.properties"),
-        "twinbox.produce.from=2026-01-01T00:00:00Z",
+        "twinbox.produce.from=%sT00:00:00Z".formatted(LocalDate.now(ZoneOffset.UTC)),
         StandardOpenOption.APPEND);
     Path consumer = project.resolve("topics/orders/ledger");
     Files.writeString(

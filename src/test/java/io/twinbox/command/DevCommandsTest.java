@@ -22,6 +22,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +117,15 @@ class DevCommandsTest implements LocalBackends {
         "orders/topic.properties",
         "#twinbox.produce.from=",
         "twinbox.produce.from=2026-01-01T00:00:00Z");
+    edit("orders/query.sql", LocalDate.now(ZoneOffset.UTC).toString(), "2026-01-01");
+  }
+
+  @Test
+  void theStartDateOfTheGeneratedQueryHasToBeTheDayOnWhichItStarts() throws IOException {
+    initWithQuery();
+    edit("orders/topic.properties", "from=2026-01-01", "from=2025-12-01");
+
+    assertThat(run(1, "check DIR")).contains("query.sql has the start date 2026-01-01");
   }
 
   private void edit(String name, String correct, String mistaken) throws IOException {

@@ -11,6 +11,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +26,8 @@ import org.springframework.mock.env.MockEnvironment;
 class EnvironmentsTest {
 
   private static final TwinboxDev DEV = new TwinboxDev();
-  private static final String START = "twinbox.produce.from=2026-01-01T00:00:00Z\n";
+  private static final String START =
+      "twinbox.produce.from=%sT00:00:00Z\n".formatted(LocalDate.now(ZoneOffset.UTC));
   private static final String LEDGER = "topics/orders/ledger/";
 
   @TempDir private Path project;
@@ -112,7 +115,7 @@ class EnvironmentsTest {
     edit("deploy-staging/settings.properties", "\nPAY_URL", "\n#");
     assertThat(run(1, "check DIR")).contains("deploy-staging does not set PAY_URL");
     edit("topics/orders/query.sql", "AS event\n", "AS event, UNNEST(nothing)\n");
-    assertThat(run(1, "check DIR/topics/orders")).contains("query.sql:9:49: Unrecognized name");
+    assertThat(run(1, "check DIR/topics/orders")).contains("query.sql:10:49: Unrecognized name");
     edit("topics/orders/topic.properties", "source.dataset", "#");
     assertThat(run(1, "check DIR/topics/orders"))
         .contains("comes from a variable that is not set here")

@@ -53,6 +53,7 @@ public class StartCheck implements BeanFactoryPostProcessor {
     Path dir = TopicSettings.folder(settings);
     List<Finding> mistakes = ofFiles(settings, routeSets);
     mistakes.addAll(BindingCheck.check(settings));
+    StartDateCheck.find(settings).ifPresent(mistakes::add);
     Map.of("dispatch", "twinbox.dispatch.topic", "consume", "subscription.name")
         .forEach(
             (set, name) ->

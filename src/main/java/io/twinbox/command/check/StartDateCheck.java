@@ -1,0 +1,40 @@
+package io.twinbox.command.check;
+
+import io.twinbox.config.PropertiesFileCheck;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.core.env.Environment;
+
+/** Finds a query of {@code init} whose start date is not the day of twinbox.produce.from. */
+final class StartDateCheck {
+  private static final String SETTING = "twinbox.produce.from";
+  private static final Pattern START_DATE =
+      Pattern.compile(
+          "-- The start date is the day of twinbox\\.produce\\.from\\..*\\R.*?'([\\d-]{10})'");
+
+  private StartDateCheck() {}
+
+  static Optional<Finding> find(Environment settings) {
+    Path dir = TopicSettings.folder(settings);
+    Matcher start =
+        START_DATE.matcher(
+            Folders.hasQuery(dir) ? TopicFile.beginning(dir.resolve("query.sql")) : "");
+    return TopicSettings.inFile(settings, SETTING)
+        .filter(
+            from -> from.matches("\\d{4}-.*") && start.find() && !from.startsWith(start.group(1)))
+        .map(
+            from ->
+                PropertiesFileCheck.finding(
+                    dir,
+                    SETTING,
+                    "query.sql has the start date %s, so the rows between that day and this one would be skipped, or emitted after a reload"
+                        .formatted(start.group(1)),
+                    "Write the same day in both. If they should differ, delete the comment above the start date."));
+  }
+}
