@@ -12,6 +12,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** The address by which {@code serve} tells its database from a snapshot of it. */
 public final class DatabaseAddress {
+  /** The internal property in which {@code serve} passes the address to its folders. */
+  public static final String SETTING = "serve.database-address";
+
   private static final Pattern LOOPBACK =
       Pattern.compile("(?:localhost|127[\\d.]+|\\[::1]):(\\d+)/.*");
   private static final String IS_DIRECT =

@@ -7,6 +7,7 @@ import io.twinbox.files.Folders;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Defines the beans with which consuming, dispatching and producing can each be paused. */
@@ -18,9 +19,16 @@ class Pauses {
   private final RestoreCheck check;
   private final RestoreProperties restores;
 
-  Pauses(JdbcClient jdbc, LogAndRetry failures, RestoreCheck check, RestoreProperties restores) {
+  Pauses(
+      JdbcClient jdbc,
+      LogAndRetry failures,
+      RestoreCheck check,
+      RestoreProperties restores,
+      Environment settings) {
     this.check = check;
-    this.restores = restores;
+    this.restores =
+        new RestoreProperties(
+            restores.hold(), restores.instance(), settings.getProperty(DatabaseAddress.SETTING));
     this.jdbc = jdbc;
     this.failures = failures;
   }

@@ -7,7 +7,7 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Settings for detecting a database restore. {@code application.properties} documents them.
  *
- * @param address is set by {@code serve} alone, and is otherwise null
+ * @param address is no setting. {@link Pauses} adds it under {@code serve}
  */
 @Validated
 @ConfigurationProperties("twinbox.restore")

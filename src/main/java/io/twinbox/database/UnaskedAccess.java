@@ -2,10 +2,15 @@ package io.twinbox.database;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.flywaydb.core.Flyway;
-import org.flywaydb.core.api.MigrationInfoService;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
@@ -18,15 +23,13 @@ final class UnaskedAccess {
   private static final Pattern CREATED =
       Pattern.compile("CREATE (?:OR REPLACE )?(?:TABLE|VIEW|FUNCTION) (\\w+)");
 
-  private static final String IS_COPY =
-      "SELECT EXISTS (SELECT FROM twinbox_database WHERE tables <> twinbox_tables() OR cause = 'copy')";
+  private static final String IS_NEW_OR_COPY =
+      "SELECT NOT EXISTS (SELECT FROM twinbox_database WHERE tables = twinbox_tables() AND cause IS DISTINCT FROM 'copy')";
 
   private static final String REMEDY =
       """
-      Run one of the following as the tables' owner, and start again (SECURITY.md#default-privileges).
-      -- To keep all its access:
-      GRANT SELECT (id) ON %2$s.pubsub_outbox TO %1$s;
-      -- To revoke its access:
+      Run the following as the tables' owner, and start again (SECURITY.md#default-privileges).
+      -- To keep all its access instead, run only: GRANT SELECT (id) ON %2$s.pubsub_outbox TO %1$s;
       SET search_path TO %2$s;
       %3$s""";
 
@@ -34,12 +37,12 @@ final class UnaskedAccess {
 
   static void refuse(Flyway flyway) {
     JdbcClient jdbc = JdbcClient.create(flyway.getConfiguration().getDataSource());
-    MigrationInfoService migrations = flyway.info();
-    if (migrations.pending().length > 0 || jdbc.sql(IS_COPY).query(Boolean.class).single()) {
+    if (flyway.info().pending().length > 0
+        || jdbc.sql(IS_NEW_OR_COPY).query(Boolean.class).single()) {
       StartupException.throwIfAny(
           jdbc
               .sql(SqlResources.read("sql/startup/unasked-access.sql"))
-              .param("names", objectNames(migrations))
+              .param("names", objectNames())
               .query(Role.class)
               .list()
               .stream()
@@ -49,17 +52,21 @@ final class UnaskedAccess {
   }
 
   /** Takes the names from the migrations, because the schema may have the team's objects too. */
-  private static String[] objectNames(MigrationInfoService migrations) {
-    Stream<String> created =
-        Stream.of(migrations.all())
-            .filter(
-                migration ->
-                    migration.getPhysicalLocation() != null
-                        && !migration.getPhysicalLocation().isEmpty())
-            .map(migration -> SqlResources.read("sql/schema/" + migration.getScript()))
-            .flatMap(script -> CREATED.matcher(script).results())
-            .map(name -> name.group(1));
-    return Stream.concat(created, Stream.of("twinbox_schema_history")).toArray(String[]::new);
+  private static String[] objectNames() {
+    List<String> names = new ArrayList<>(List.of("twinbox_schema_history"));
+    try {
+      for (Resource script :
+          new PathMatchingResourcePatternResolver(UnaskedAccess.class.getClassLoader())
+              .getResources("classpath*:sql/schema/V*.sql")) {
+        CREATED
+            .matcher(script.getContentAsString(StandardCharsets.UTF_8))
+            .results()
+            .forEach(name -> names.add(name.group(1)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return names.toArray(String[]::new);
   }
 
   private static Finding describe(Role role) {

@@ -122,7 +122,7 @@ public final class ProjectService implements AutoCloseable {
     overrides.put("management.metrics.tags.folder", project.relativize(folder.dir()).toString());
     overrides.put("camel.main.name", folder.name());
     overrides.put(
-        "twinbox.restore.address",
+        DatabaseAddress.SETTING,
         DatabaseAddress.of(own.getRequiredProperty("spring.datasource.url")));
     overrides.put(Connections.POOL_SIZE, String.valueOf(pool));
     overrides.put(

@@ -60,8 +60,7 @@ class DefaultPrivilegesTest extends TwinboxTest {
                 "SELECT max(CAST(version AS int)) FROM twinbox_schema_history", Integer.class))
         .isEqualTo(62);
 
-    int revoke = remedy.indexOf("-- To revoke its access:");
-    asOwner.execute(String.join("\n", remedy.subList(revoke, remedy.size() - 1)));
+    asOwner.execute(String.join("\n", remedy.subList(1, remedy.size() - 1)));
     migrate();
 
     assertThat(access())
@@ -81,7 +80,7 @@ class DefaultPrivilegesTest extends TwinboxTest {
     loadLastRelease();
     List<String> remedy = refusal();
 
-    asOwner.execute(remedy.get(remedy.indexOf("-- To keep all its access:") + 1));
+    asOwner.execute(remedy.get(1).replaceFirst("-- To keep .*: ", ""));
     migrate();
 
     assertThat(access()).contains("pubsub_outbox", "twinbox_check_address");

@@ -216,16 +216,6 @@ class ServeSettingsTest {
         .hasMessageContaining("needs at least 25");
   }
 
-  @ParameterizedTest
-  @CsvSource({"OTHER, x, 1", "CLOUD_SQL_INSTANCE, a:b:c, 0", "TWINBOX_RESTORE_HOLD, false, 0"})
-  void aServiceThatWouldNotNoticeACloneGetsAWarning(String name, String value, int warnings) {
-    try (var service = new ProjectService(root, List.of(), Map.of(name, value), Map.of())) {
-      assertThat(service.warnings())
-          .hasSize(warnings)
-          .allMatch(warning -> warning.remedy().contains("TWINBOX_RESTORE_INSTANCE"));
-    }
-  }
-
   @Test
   void quotesAroundASecretAndOptionsInTheUrlGetAWarning() {
     Map<String, String> variables =

@@ -121,7 +121,7 @@ class SchemaTest extends TwinboxTest {
     databaseUrl += "?currentSchema=%22Billing%20%26%20Co's%22";
     jdbc = new JdbcTemplate(dataSource(databaseUrl));
     jdbc.execute("CREATE TABLE effect (what text NOT NULL)");
-    createTopicAndSubscription();
+    createTopicAndSubscription(true);
 
     start("dispatch,consume,maintain");
     put("x", "{\"type\": \"a\"}", "key");
