@@ -26,7 +26,7 @@ import org.springframework.mock.env.MockEnvironment;
 class EnvironmentsTest {
 
   private static final TwinboxDev DEV = new TwinboxDev();
-  private static final String START =
+  private final String start =
       "twinbox.produce.from=%sT00:00:00Z\n".formatted(LocalDate.now(ZoneOffset.UTC));
   private static final String LEDGER = "topics/orders/ledger/";
 
@@ -39,7 +39,7 @@ class EnvironmentsTest {
     edit("deploy/main.tf", "[\"shop\"]", "[\"data-live.shop_live\"]");
     append("deploy/main.tf", backend("live"));
     edit("topics/orders/query.sql", "FROM shop.", "FROM {{source.dataset}}.");
-    append("topics/orders/topic.properties", "source.dataset=shop\n" + START);
+    append("topics/orders/topic.properties", "source.dataset=shop\n" + start);
     append(LEDGER + "topic.properties", "provider.url=${PAY_URL:https://provider.invalid}\n");
   }
 
@@ -107,7 +107,7 @@ class EnvironmentsTest {
   void theCheckAndTestCommandsSupportAProjectWithTwoEnvironments() throws IOException {
     addStaging();
     run(0, "add stock purchasing --query --project DIR");
-    append("topics/stock/topic.properties", START);
+    append("topics/stock/topic.properties", start);
 
     run(0, "check --strict DIR");
     run(0, "test --strict DIR/topics/orders");
