@@ -165,7 +165,7 @@ public final class Folders {
   }
 
   public static List<Path> tables(Path dir) {
-    return Lists.reverse(upToRoot(dir)).stream()
+    return Lists.reverse(upToRoot(dir, true)).stream()
         .flatMap(folder -> Stream.of(TABLES, SAMPLE_ROWS).map(folder::resolve))
         .filter(Files::exists)
         .toList();
@@ -173,7 +173,7 @@ public final class Folders {
 
   /** Returns the jars in the nearest lib/ directory that has any, searching upwards. */
   public static List<Path> jars(Path dir) {
-    return upToRoot(dir).stream()
+    return upToRoot(dir, false).stream()
         .map(folder -> list(folder.resolve("lib"), "[!.]*.jar"))
         .filter(jars -> !jars.isEmpty())
         .findFirst()
@@ -183,8 +183,10 @@ public final class Folders {
   /**
    * Returns a folder and those above it, up to the project's root. That is the folder that has
    * topics/, or else the root of the owner's Git repository, or else the topic's folder.
+   *
+   * @param forTables whether the topic's parent counts too, if it has the owner's tables
    */
-  private static List<Path> upToRoot(Path dir) {
+  private static List<Path> upToRoot(Path dir, boolean forTables) {
     List<Path> folders = new ArrayList<>();
     for (Path folder = dir; absolute(folder).getParent() != null; folder = above(folder)) {
       folders.add(folder);
@@ -196,7 +198,12 @@ public final class Folders {
     }
     boolean isInTopic =
         list(above(dir), OWN_FILES).stream().anyMatch(file -> hasSameOwner(file, dir));
-    return isInTopic ? List.of(dir, above(dir)) : List.of(dir);
+    List<Path> own = new ArrayList<>(isInTopic ? List.of(dir, above(dir)) : List.of(dir));
+    Path parent = above(isInTopic ? above(dir) : dir);
+    if (forTables && hasSameOwner(parent.resolve(TABLES), dir)) {
+      own.add(parent);
+    }
+    return own;
   }
 
   private static boolean hasSameOwner(Path one, Path other) {

@@ -25,7 +25,7 @@ class FoldersTest {
     "shop/topics/orders/ledger, '', shop",
     "shop/topics/orders/ledger, .git, shop",
     "shop/orders/ledger, shop/.git, shop",
-    "shop/ledger, shop/topic.properties, shop",
+    "shop/orders/ledger, shop/orders/topic.properties, shop",
     "shop/orders/ledger, '',"
   })
   void nothingAboveTheProjectsRootIsUsed(String folder, String otherFile, String root)

@@ -75,7 +75,7 @@ class OperateTest extends DeployedTest {
         "UPDATE pubsub_outbox SET created_at = now() - interval '60 days' WHERE id = ?", old);
 
     new JdbcTemplate(new DriverManagerDataSource(databaseUrl, "pod_emit", DATABASE_PASSWORD))
-        .queryForObject("SELECT outbox_put('orders', 'emitted', '{}', 'a key')", UUID.class);
+        .queryForObject("SELECT outbox_put('orders', 'emitted', '{}')", UUID.class);
 
     new JdbcTemplate(new DriverManagerDataSource(databaseUrl, "pod_consume", DATABASE_PASSWORD))
         .queryForObject("SELECT outbox_put('orders', 'emitted by a handler')", UUID.class);
