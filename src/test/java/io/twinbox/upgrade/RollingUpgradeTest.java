@@ -71,7 +71,8 @@ class RollingUpgradeTest extends TwinboxTest {
   void eachEventIsAppliedOnceDuringARolloutAndARollback() throws Exception {
     jdbc.execute(
         "CREATE TABLE effect (what text NOT NULL, CONSTRAINT good CHECK (what NOT LIKE 'bad%'))");
-    topicFile("topic.properties", "twinbox.consume.max-attempts=2");
+    topicFile(
+        "topic.properties", "twinbox.consume.max-attempts=2\ntwinbox.consume.keep-order=false");
     createTopicAndSubscription();
 
     TwinboxProcess released = released();
