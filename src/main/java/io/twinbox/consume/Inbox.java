@@ -207,7 +207,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     }
   }
 
-  /** Lets a republished event take the place of its copy that waits because its order was lost. */
+  /** Deletes the waiting copy of an event that has now been republished in order. */
   void dropUnorderedCopy(Delivery delivery) {
     if (delivery.key != null
         && delivery.waitsFor() != null

@@ -16,9 +16,8 @@ import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 
 /**
- * Marks the messages whose order a subscription without message ordering has lost, so that they
- * wait. Google's client does not expose that setting, so this class reads it from Pub/Sub's gRPC
- * responses.
+ * Makes messages with an ordering key wait if their subscription has no message ordering. Google's
+ * client does not expose that setting, so this class reads it from Pub/Sub's gRPC responses.
  */
 class OrderingKeys implements MessageReceiver, ClientInterceptor {
 

@@ -14,8 +14,8 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * Stops an upgrade, or the first start on a restored dump, while a role has access that nobody gave
- * it on purpose. It revokes nothing, because an application may emit events as that role.
+ * Stops an upgrade, or the first start on a restored dump, if a role has access that nobody meant
+ * to give it. It revokes nothing, because an application may emit events as that role.
  */
 final class UnaskedAccess {
   private record Role(String role, String schema, String revoke, String revokeEmit) {}
