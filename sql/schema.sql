@@ -443,6 +443,10 @@ CREATE TABLE twinbox_audit (
   groups text[] DEFAULT string_to_array(NULLIF(current_setting('twinbox.groups'::text, true), ''::text), ','::text),
   -- Which repair it was, for the three that share the action call_never_made.
   operation text,
+  -- For each stored message in ids, the id of its event. If the outbox is elsewhere, its message key.
+  events text[],
+  -- For each stored message in ids, its consumer.
+  consumers text[],
   CONSTRAINT twinbox_audit_pkey PRIMARY KEY (id)
 );
 CREATE TRIGGER twinbox_audit_describe BEFORE INSERT ON twinbox_audit FOR EACH ROW EXECUTE FUNCTION twinbox_audit_describe();
@@ -969,7 +973,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   the view call_rule forbids the repair. "change" names the repair, such as 'answer' or 'repeat'. "responses" has the
 --   response to store for each id. The repair 'resend' uses it as a filter instead, on the text of the stored response. The
 --   repair 'same-account' fails if the calls were made with different settings.
---   Defined in V42, V50, V56.
+--   Defined in V42, V50, V56, V67.
 
 -- call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean) RETURNS bigint
 --   Turns the given stored messages into dead letters if their external calls may have been made before a restore. Marks
@@ -1006,6 +1010,11 @@ WHERE seen_at > now() - interval '30 seconds';
 --   minutes.
 --   Defined in V15.
 
+-- call_lock(ids bigint[]) RETURNS void
+--   Locks stored messages and their calls, so that their state cannot change during a repair. The calls come first, because
+--   the consumer locks them first too, and the opposite order could deadlock.
+--   Defined in V67.
+
 -- call_prevent(its_consumer text, its_key text) RETURNS boolean
 --   Keeps a message's call from beginning until the transaction ends, so that the message can be discarded or erased.
 --   Returns false if the call is already in flight.
@@ -1037,6 +1046,12 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the state of a stored message's call to an external service, such as 'in flight'. The view call_rule lists all
 --   states.
 --   Defined in V42, V50.
+
+-- call_undecided(actions text[], given bigint[], why text) RETURNS bigint[]
+--   Returns the ids, with NULL for each message about which one of the actions has already decided for this reason, and
+--   warns of those. A decision about a group also covers the messages that have joined it since, because nobody has looked
+--   them up.
+--   Defined in V67.
 
 -- inbox_analyze() RETURNS void
 --   Analyzes the tables of stored messages and calls if they have doubled in size. Autovacuum would take up to a minute.
@@ -1090,7 +1105,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- inbox_find(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS TABLE(id bigint, name text)
 --   Finds a consumer's stored messages from a comma-separated list of ids, which may include ids of groups of failures. A
 --   numeric row id also finds another consumer's message. Entries without a match are returned with a NULL id.
---   Defined in V20, V28.
+--   Defined in V20, V28, V67.
 
 -- inbox_has_applied(its_consumer text, before timestamptz) RETURNS boolean
 --   Returns whether a consumer had applied any message before the given time. Ignores inbox entries for discarded or erased
@@ -1226,7 +1241,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_drop_scheduled(ids uuid[], reason text) RETURNS SETOF text
 --   Deletes scheduled events, records them as discarded, and returns their ids. Waits for any dispatcher that is moving one
 --   into the outbox.
---   Defined in V47, V54, V62.
+--   Defined in V47, V54, V62, V67.
 
 -- outbox_erase_event(event uuid) RETURNS void
 --   Erases an event's content from the outbox for twinbox_erase, and keeps its id so that the event cannot be emitted again.
@@ -1244,7 +1259,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_find(topic text, source text, ids text) RETURNS TABLE(id uuid, name text)
 --   Finds events by a comma-separated list of ids, event keys or failure group ids. An entry that matches nothing is
 --   returned with a NULL id.
---   Defined in V20, V28.
+--   Defined in V20, V28, V67.
 
 -- outbox_is_postponed(due_at timestamptz) RETURNS boolean
 --   Returns whether an event's next attempt is further ahead than the longest retry delay, which suggests that the clock was
@@ -1354,8 +1369,9 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V33.
 
 -- produce_allow(its_topic text, its_source text, its_events bigint, reason text) RETURNS bigint
---   Lets the next run of a source emit the given number of new events, even if that exceeds twinbox.produce.max-events.
---   Defined in V47.
+--   Lets the next run of a source emit the given number of new events, even if that exceeds twinbox.produce.max-events. Each
+--   reason allows one run, so that a repeated command lets no rows through that nobody has seen.
+--   Defined in V47, V67.
 
 -- produce_billed_today(topic text, source text) RETURNS bigint
 --   Returns how many bytes BigQuery may have billed for the runs of a source since midnight UTC.
@@ -1376,7 +1392,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- produce_clear_rejects(topic text, source text, reason text) RETURNS bigint
 --   Deletes the rejected rows of a source, and records their keys in the audit trail.
---   Defined in V4.
+--   Defined in V4, V67.
 
 -- produce_first_unread(its_topic text, its_source text) RETURNS text
 --   Returns the timestamp at which a source's unread rows begin, as a value for the setting twinbox.produce.from.
@@ -1513,7 +1529,12 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V4.
 
 -- twinbox_audit_describe() RETURNS trigger
---   Defined in V20, V36, V50, V57, V58.
+--   Defined in V20, V36, V50, V57, V58, V67.
+
+-- twinbox_audit_stored(action text, ids text[]) RETURNS text[]
+--   Returns those ids of an entry in the audit trail that are ids of stored messages. They come first, and the others may be
+--   numeric keys.
+--   Defined in V67.
 
 -- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
 --   Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute
@@ -1535,7 +1556,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean) RETURNS text
 --   Returns a hint that lists the meanings of an ambiguous id, and shows how to write each unambiguously.
---   Defined in V28, V62.
+--   Defined in V28, V62, V67.
 
 -- twinbox_consumers(topic text, own text, own_key_parts text) RETURNS TABLE(consumer text, key_parts text)
 --   Lists a topic's known consumers, plus the one given in the parameter "own". The column key_parts is each consumer's
@@ -1586,6 +1607,11 @@ WHERE seen_at > now() - interval '30 seconds';
 --   and returns it.
 --   Defined in V43.
 
+-- twinbox_failure_has(part text, id text, key text, ordering_key text, error text, wanted text) RETURNS boolean
+--   Returns whether a row of twinbox_failure has the wanted id, or contains the wanted text in its error or in one of its
+--   keys.
+--   Defined in V67.
+
 -- twinbox_has_run(side text, its_name text) RETURNS boolean
 --   Returns whether a consumer (side "inbox") or a topic (side "outbox") has run in this database. Looks for its rows,
 --   because every Twinbox database has both the inbox and the outbox tables, even if it uses only one side.
@@ -1595,10 +1621,20 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the consumer's pause status, and prevents anyone from resuming the consumer until this transaction ends.
 --   Defined in V36.
 
+-- twinbox_ids(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS text[]
+--   Splits an operator's list of ids, but keeps a line whole if it is a known key. Fails if a key would be split into ids
+--   that select something else.
+--   Defined in V67.
+
 -- twinbox_is_held(its_consumer text) RETURNS boolean
 --   Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has
 --   noticed yet.
 --   Defined in V41.
+
+-- twinbox_key_of(given text) RETURNS text
+--   Returns the event key for an id in the audit trail. Returns the id itself if it is no event's id, or if the key is no
+--   longer stored.
+--   Defined in V67.
 
 -- twinbox_lock_with_retries(lock_statement text) RETURNS void
 --   Takes locks for a migration in many short attempts, because a LOCK statement that waits blocks the queries of services
@@ -1607,7 +1643,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_pause(its_part text, its_name text, why text) RETURNS SETOF twinbox_pause_status
 --   Pauses consume for a consumer, or dispatch or produce for a topic. An earlier pause stays as it is.
---   Defined in V36, V58.
+--   Defined in V36, V58, V67.
 
 -- twinbox_pause_name(part text, name text, topic text, consumer text) RETURNS text
 --   Returns the name of the consumer or topic to pause or resume. Fails for an unknown name, because a misspelled name would
@@ -1635,9 +1671,9 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message's
 --   id, a message key or an event key. One match can have several rows, so use is_ambiguous to tell whether an id has
 --   several meanings. If its_consumer is NULL, only events are searched. With read_payloads, the topic's payloads are
---   searched for message keys too. An id without a match is tried in the topic's other sources, unless a source is given.
---   The setting twinbox.any_source overrides that.
---   Defined in V28, V62.
+--   searched for message keys too. An event key is tried in all of the topic's sources, unless a source is given. The
+--   setting twinbox.any_source overrides that.
+--   Defined in V28, V62, V67.
 
 -- twinbox_refuse(message text) RETURNS bigint
 --   Raises an error with the given message, which a plain SQL statement cannot do.
@@ -1678,7 +1714,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- twinbox_spell_keys(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[], keys text[]) RETURNS TABLE(id text, spelled text)
 --   Returns what a listing shows for each event key, so that every command selects the listed event: the key, the key with a
 --   prefix, or the event's id. Each of the ids is that of an event or a stored message.
---   Defined in V62.
+--   Defined in V62, V67.
 
 -- twinbox_spellings(ids text[]) RETURNS TABLE(given text, kind text, value text, number bigint)
 --   Lists what each id typed by an operator could refer to, which is a stored message, a message key or an event. Also
@@ -1686,9 +1722,10 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V28.
 
 -- twinbox_split(ids text) RETURNS SETOF text
---   Splits a list of ids at commas and line breaks. If there are no ids, as in ",", it returns the text itself, because
---   callers treat an empty result as "select everything".
---   Defined in V20.
+--   Splits a list of ids at commas and line breaks. Ids that Twinbox has made may also be separated by spaces or semicolons,
+--   and numbers may have quotes or brackets. If there are no ids, as in ",", it returns the text itself, because callers
+--   treat an empty result as "select everything".
+--   Defined in V20, V67.
 
 -- twinbox_tables() RETURNS text
 --   Returns the OIDs of the database and its inbox table. Restoring a dump changes them, which reveals the restore.
@@ -1710,3 +1747,8 @@ WHERE seen_at > now() - interval '30 seconds';
 -- twinbox_uuid(id text) RETURNS uuid
 --   Converts a text to a UUID, or returns NULL if the text is not a UUID.
 --   Defined in V20.
+
+-- twinbox_versions(action text, ids text[]) RETURNS text[]
+--   Locks what a repair would change, and returns a hash of each part's state. The console commits only the parts whose hash
+--   is that of the dry run. An automatic retry that fails in the same way, and has no effect, leaves the hash as it is.
+--   Defined in V67.

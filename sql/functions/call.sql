@@ -139,12 +139,10 @@ DECLARE
   changed text[];
   sets    text[];
 BEGIN
-  -- Lock the calls and their messages, so that their state cannot change during the repair. Lock the calls first, because the consumer does so too,
-  -- and the opposite order could deadlock.
-  PERFORM FROM transactional_inbox_dead_letter AS l,
-    LATERAL (SELECT FROM transactional_inbox_call WHERE consumer = l.consumer AND idempotency_key = l.idempotency_key FOR UPDATE) AS c
-  WHERE id = ANY (ids);
-  PERFORM FROM transactional_inbox_dead_letter WHERE id = ANY (ids) FOR NO KEY UPDATE;
+  PERFORM call_lock(ids);
+  IF gets_new_key OR change = 'same-account' THEN
+    ids := call_undecided(CASE WHEN gets_new_key THEN ARRAY['call_repeat', 'call_never_made'] ELSE ARRAY['call_same_account'] END, ids, reason);
+  END IF;
   -- Calls with different settings may be in different accounts, so the operator confirms each set separately. List every id of a set, because an
   -- operator who came back for the rest would no longer be refused once only the other set is left.
   IF change = 'same-account' THEN
@@ -400,6 +398,22 @@ LANGUAGE sql
 STABLE
 RETURN (now() - interval '10 minutes' < ANY (running) OR last_called_at > greatest(last_failed_at, now() - interval '10 minutes')) IS TRUE;
 
+-- ==== call_lock
+-- Locks stored messages and their calls, so that their state cannot change during a repair. The calls come first, because the consumer locks them
+-- first too, and the opposite order could deadlock.
+
+CREATE OR REPLACE FUNCTION call_lock(ids bigint[])
+RETURNS void
+LANGUAGE plpgsql
+AS $$
+BEGIN
+  PERFORM FROM transactional_inbox_dead_letter AS l,
+    LATERAL (SELECT FROM transactional_inbox_call WHERE consumer = l.consumer AND idempotency_key = l.idempotency_key FOR UPDATE) AS c
+  WHERE id = ANY (ids);
+  PERFORM FROM transactional_inbox_dead_letter WHERE id = ANY (ids) FOR NO KEY UPDATE;
+END
+$$;
+
 -- ==== call_prevent
 -- Keeps a message's call from beginning until the transaction ends, so that the message can be discarded or erased. Returns false if the call is
 -- already in flight.
@@ -518,3 +532,33 @@ RETURN CASE
   WHEN c.open_calls = 0 THEN 'not carried out'
   ELSE 'unknown' || CASE WHEN c.partly_done THEN ', partly done' ELSE '' END || CASE WHEN c.at_most_once THEN ', at most once' WHEN c.settings_changed THEN ', settings changed' ELSE '' END
 END;
+
+-- ==== call_undecided
+-- Returns the ids, with NULL for each message about which one of the actions has already decided for this reason, and warns of those. A decision
+-- about a group also covers the messages that have joined it since, because nobody has looked them up.
+
+CREATE OR REPLACE FUNCTION call_undecided(actions text[], given bigint[], why text)
+RETURNS bigint[]
+LANGUAGE plpgsql
+AS $$
+DECLARE
+  earlier record;
+BEGIN
+  FOR earlier IN
+    SELECT *, groups && string_to_array(current_setting('twinbox.groups', true), ',') AS is_same_group
+    FROM twinbox_audit
+    WHERE action = ANY (actions) AND reason = btrim(why)
+    ORDER BY id
+  LOOP
+    IF num_nonnulls(VARIADIC given) > 0 AND earlier.is_same_group OR EXISTS (SELECT unnest(earlier.ids) INTERSECT SELECT CAST(unnest(given) AS text)) THEN
+      RAISE WARNING 'Skipped what repair % (%, by % at %) has already decided for this reason. To decide a second time, give another --reason.',
+        earlier.id, coalesce(earlier.operation, replace(earlier.action, '_', '-')), earlier.who, date_trunc('second', earlier.at);
+      given := ARRAY(SELECT CASE WHEN earlier.is_same_group IS NOT TRUE AND decided IS NULL THEN id END
+                     FROM unnest(given) WITH ORDINALITY AS list (id, n)
+                     LEFT JOIN unnest(earlier.ids) AS decided ON decided = CAST(id AS text)
+                     ORDER BY n);
+    END IF;
+  END LOOP;
+  RETURN given;
+END
+$$;

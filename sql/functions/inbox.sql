@@ -249,7 +249,7 @@ SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
   WITH named AS (
-    SELECT given, stored FROM twinbox_resolve(topic, source, its_consumer, key_parts, ARRAY(SELECT twinbox_split(ids)))
+    SELECT given, stored FROM twinbox_resolve(topic, source, its_consumer, key_parts, twinbox_ids(topic, source, its_consumer, key_parts, ids))
     UNION
     SELECT given, f.place
     FROM twinbox_split(ids) AS given

@@ -156,6 +156,14 @@ AS $$
   ),
   remembered AS (
     INSERT INTO pubsub_outbox_source SELECT DISTINCT topic_name, source FROM dropped ON CONFLICT DO NOTHING
+  ),
+  -- Keep the event as cancelled, as outbox_cancel does, so that a search for its key still finds it.
+  kept AS (
+    INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key, is_cancelled)
+    SELECT id, topic_name, source, event_key, payload, attributes - ARRAY['outbox_doubt', 'outbox_doubt_ends'], ordering_key, true
+    FROM dropped
+    WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = dropped.id)
+    ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING
   )
   INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason, was_scheduled)
   SELECT id, topic_name, source, substr(sha256(payload), 1, 16), coalesce(reason, ''), true
@@ -248,7 +256,7 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   WITH named AS (
-    SELECT given, event FROM twinbox_resolve(topic, source, NULL, 'attributes.outbox_id', ARRAY(SELECT twinbox_split(ids)))
+    SELECT given, event FROM twinbox_resolve(topic, source, NULL, 'attributes.outbox_id', twinbox_ids(topic, source, NULL, 'attributes.outbox_id', ids))
     UNION
     SELECT given, CAST(f.id AS uuid)
     FROM twinbox_split(ids) AS given

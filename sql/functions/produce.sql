@@ -26,7 +26,8 @@ AS $$
 $$;
 
 -- ==== produce_allow
--- Lets the next run of a source emit the given number of new events, even if that exceeds twinbox.produce.max-events.
+-- Lets the next run of a source emit the given number of new events, even if that exceeds twinbox.produce.max-events. Each reason allows one
+-- run, so that a repeated command lets no rows through that nobody has seen.
 
 CREATE OR REPLACE FUNCTION produce_allow(its_topic text, its_source text, its_events bigint, reason text)
 RETURNS bigint
@@ -34,11 +35,23 @@ LANGUAGE plpgsql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
+DECLARE
+  earlier twinbox_audit;
 BEGIN
   IF '' IN (its_topic, its_source) THEN
     RAISE EXCEPTION 'No topic with a query is selected. Add --topic=NAME, or run this in the topic''s folder.' USING ERRCODE = 'invalid_parameter_value';
   ELSIF its_events < 0 THEN
     RAISE EXCEPTION 'The number of events must not be negative.' USING ERRCODE = 'invalid_parameter_value';
+  END IF;
+  SELECT * INTO earlier
+  FROM twinbox_audit AS a
+  WHERE action = 'produce_allow' AND a.reason = btrim(produce_allow.reason) AND its_events > 0
+    AND substring(ids[1] FROM '^[1-9][0-9]* events of (.*)') = format('%s from %s', its_topic, its_source)
+  ORDER BY id;
+  IF FOUND THEN
+    RAISE WARNING 'Skipped, because repair % (produce-allow, by % at %) has already allowed % for this reason. To decide a second time, give another --reason.',
+      earlier.id, earlier.who, date_trunc('second', earlier.at), earlier.ids[1];
+    RETURN 0;
   END IF;
   INSERT INTO produce_allowance VALUES (its_topic, its_source, its_events)
   ON CONFLICT ON CONSTRAINT produce_allowance_pkey DO UPDATE SET events = excluded.events;
@@ -157,7 +170,7 @@ AS $$
     DELETE FROM produce_reject AS r
     WHERE r.topic_name = topic
       AND r.source = produce_clear_rejects.source
-    RETURNING coalesce(r.event_key, CAST(r.id AS text)) AS event
+    RETURNING CAST(coalesce(outbox_event_id(topic, r.source, nullif(r.event_key, '')), r.id) AS text) AS event
   )
   SELECT twinbox_audit_add('produce_clear_rejects', reason, array_agg(event))
   FROM cleared

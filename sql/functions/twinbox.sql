@@ -96,11 +96,17 @@ RETURNS trigger
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
 AS $$
+DECLARE
+  stored CONSTANT text[] := twinbox_audit_stored(new.action, new.ids);
 BEGIN
-  IF new.action IN ('inbox_replay', 'inbox_discard', 'call_answer', 'call_repeat', 'call_never_made', 'call_same_account') THEN
-    SELECT string_agg(DISTINCT consumer, ', '), array_remove(array_agg(idempotency_key), NULL) INTO new.name, new.keys
-    FROM transactional_inbox_dead_letter
-    WHERE id = ANY (ARRAY(SELECT CAST(given AS bigint) FROM unnest(new.ids) AS given WHERE given ~ '^[0-9]{1,18}$'));
+  IF stored <> '{}' THEN
+    SELECT string_agg(DISTINCT consumer, ', '), array_remove(array_agg(idempotency_key), NULL), array_agg(consumer ORDER BY n),
+           array_agg(CASE WHEN CAST(event AS text) = idempotency_key OR outbox_origin(event) IS NULL THEN coalesce(idempotency_key, 'stored:' || given)
+                          ELSE CAST(event AS text) END ORDER BY n)
+    INTO new.name, new.keys, new.consumers, new.events
+    FROM unnest(stored) WITH ORDINALITY AS list (given, n)
+    LEFT JOIN LATERAL (SELECT consumer, idempotency_key, inbox_event_id(attributes) AS event
+                       FROM transactional_inbox_dead_letter WHERE id = CAST(substring(given FROM '^[0-9]{1,18}$') AS bigint) OFFSET 0) AS l ON true;
   ELSIF new.action IN ('pause', 'resume', 'retire', 'request_run', 'stop_route', 'start_route') THEN
     new.name := substring(new.ids[1] FROM ' (.*)');
   ELSE
@@ -110,6 +116,16 @@ BEGIN
   RETURN new;
 END
 $$;
+
+-- ==== twinbox_audit_stored
+-- Returns those ids of an entry in the audit trail that are ids of stored messages. They come first, and the others may be numeric keys.
+
+CREATE OR REPLACE FUNCTION twinbox_audit_stored(action text, ids text[])
+RETURNS text[]
+LANGUAGE sql
+IMMUTABLE
+RETURN CASE WHEN action IN ('inbox_replay', 'inbox_discard', 'call_answer', 'call_repeat', 'call_never_made', 'call_same_account') THEN ids
+            WHEN action = 'inbox_assign_key' THEN ids[1 : 1] ELSE '{}' END;
 
 -- ==== twinbox_begin_restore
 -- Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute outbox_doubt).
@@ -237,7 +253,8 @@ AS $$
   )
   SELECT 'Write ' || string_agg(
     CASE
-      WHEN kind = 'event' AND (of_kind > 1 OR of_all = 1 OR value <> id) THEN event
+      -- An event's id in upper case cannot be mistaken for another event's key that has this id as its text.
+      WHEN kind = 'event' AND (of_kind > 1 OR of_all = 1 OR value <> id) THEN CASE event WHEN id THEN upper(event) ELSE event END
       -- An input that starts with a prefix such as "key" could also be a complete key. Suggest the prefix in upper case, which removes the
       -- ambiguity, because prefixes ignore case and keys do not.
       WHEN value <> id THEN upper(kind) || ':' || value
@@ -247,7 +264,7 @@ AS $$
       WHEN kind = 'key' THEN concat('the message with the key ', value, ' (event ' || event || ')')
       WHEN NOT EXISTS (SELECT FROM transactional_inbox_dead_letter AS l WHERE l.id = CAST(value AS bigint)) THEN 'a stored message that is gone'
       ELSE format('the stored message of %s (%s)', consumer, concat_ws(', event ', coalesce('key ' || key, 'no key'), nullif(event, key)))
-    END, ', or ' ORDER BY kind DESC, value, event) || '.'
+    END, ', or ' ORDER BY kind DESC, value, event) || CASE WHEN bool_and(kind = 'stored') THEN format(', or event:%s or key:%1$s for a key.', id) ELSE '.' END
   FROM choice
 $$;
 
@@ -536,6 +553,19 @@ AS $$
   UPDATE twinbox_restore SET doubt_until = clock_timestamp() + margin, with_outbox = true WHERE doubt_until = until RETURNING doubt_until;
 $$;
 
+-- ==== twinbox_failure_has
+-- Returns whether a row of twinbox_failure has the wanted id, or contains the wanted text in its error or in one of its keys.
+
+CREATE OR REPLACE FUNCTION twinbox_failure_has(part text, id text, key text, ordering_key text, error text, wanted text)
+RETURNS boolean
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT wanted IN ('stored:' || id, key)
+         OR strpos(lower(concat_ws(' ', error COLLATE "default", ordering_key COLLATE "default", CASE WHEN twinbox_uuid(key) IS NULL THEN key COLLATE "default" END,
+                                   (twinbox_event_name(twinbox_uuid(id), CASE part WHEN 'inbox' THEN CAST(id AS bigint) END)).event_key)), lower(wanted)) > 0
+$$;
+
 -- ==== twinbox_has_run
 -- Returns whether a consumer (side "inbox") or a topic (side "outbox") has run in this database. Looks for its rows, because every Twinbox
 -- database has both the inbox and the outbox tables, even if it uses only one side.
@@ -575,6 +605,43 @@ AS $$
   SELECT * FROM twinbox_pause_status WHERE (part, name) = ('consume', consumer);
 $$;
 
+-- ==== twinbox_ids
+-- Splits an operator's list of ids, but keeps a line whole if it is a known key. Fails if a key would be split into ids that select something else.
+
+CREATE OR REPLACE FUNCTION twinbox_ids(topic text, source text, its_consumer text, key_parts text, ids text)
+RETURNS text[]
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  WITH line AS (
+    SELECT * FROM regexp_split_to_table(ids, '\r?\n') WITH ORDINALITY AS lines (line, n)
+  ),
+  -- A key may be a line, the whole text, or up to three neighbours in a line with commas.
+  candidate (text) AS (
+    SELECT line FROM line UNION SELECT ids UNION
+    SELECT btrim(unnest(ARRAY[piece, piece || ',' || lead(piece) OVER list, piece || ',' || lead(piece) OVER list || ',' || lead(piece, 2) OVER list]))
+    FROM line, unnest(string_to_array(line, ',')) WITH ORDINALITY AS pieces (piece, m)
+    WHERE piece !~* '^([0-9a-f-]{36}|stored:[0-9]+)$'
+    WINDOW list AS (PARTITION BY n ORDER BY m)
+  ),
+  whole AS MATERIALIZED (
+    SELECT given AS key, min(coalesce(CAST(event AS text), 'stored:' || stored)) AS id
+    FROM twinbox_readings(topic, source, its_consumer, key_parts,
+                          ARRAY(SELECT text FROM candidate WHERE text ~ '[^\w:/.-]' AND ARRAY(SELECT twinbox_split(text)) <> ARRAY[text]))
+    WHERE is_known
+    GROUP BY given
+  )
+  SELECT ARRAY(SELECT line FROM line JOIN whole ON key = line ORDER BY n)
+         || ARRAY(SELECT twinbox_split(string_agg(line, E'\n' ORDER BY n)) FROM line WHERE line NOT IN (SELECT key FROM whole))
+  WHERE NOT EXISTS (
+    SELECT FROM whole
+    WHERE CASE WHEN EXISTS (SELECT FROM twinbox_readings(topic, source, its_consumer, key_parts, ARRAY(SELECT twinbox_split(key))) WHERE is_known)
+               THEN twinbox_refuse(format('The id %L is ambiguous, so nothing was done. It is a key%s, but it can also be read as a list of other ids. '
+                                          'Give each id a line or an argument of its own, without spaces or quotes around it.', key, ' (write ' || id || ' for it)')) = 0 END)
+$$;
+
 -- ==== twinbox_is_held
 -- Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has noticed yet.
 
@@ -587,6 +654,18 @@ AS $$
 BEGIN
   RETURN EXISTS (SELECT FROM twinbox_database WHERE held_at IS NOT NULL AND its_consumer <> ALL (released) OR tables <> twinbox_tables());
 END
+$$;
+
+-- ==== twinbox_key_of
+-- Returns the event key for an id in the audit trail. Returns the id itself if it is no event's id, or if the key is no longer stored.
+
+CREATE OR REPLACE FUNCTION twinbox_key_of(given text)
+RETURNS text
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT coalesce((twinbox_event_name(event, NULL)).event_key, (SELECT event_key FROM produce_changed WHERE id = event), given)
+  FROM twinbox_uuid(given) AS event
 $$;
 
 -- ==== twinbox_lock_with_retries
@@ -625,11 +704,25 @@ LANGUAGE plpgsql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
+DECLARE
+  is_new boolean;
 BEGIN
   INSERT INTO twinbox_pause (part, name, reason)
   VALUES (its_part, its_name, coalesce(btrim(why), ''))
   ON CONFLICT ON CONSTRAINT twinbox_pause_pkey DO NOTHING;
-  PERFORM twinbox_audit_add('pause', why, CASE WHEN FOUND THEN ARRAY[its_part || ' ' || its_name] END);
+  is_new := FOUND;
+  IF NOT is_new THEN
+    RAISE WARNING '%', (SELECT format('%s has been paused since %s, by %s: %s', name, date_trunc('second', paused_at), who, reason)
+                        FROM twinbox_pause WHERE (part, name) = (its_part, its_name));
+    -- Add a second reason, so that whoever resumes sees both.
+    UPDATE twinbox_pause AS p
+    SET reason = format('%s; also by %s: %s', reason, concat_ws('/', session_user, nullif(current_setting('application_name'), '')), btrim(why))
+    WHERE (part, name) = (its_part, its_name)
+      AND NOT EXISTS (SELECT FROM twinbox_audit AS a
+                      WHERE action = 'pause' AND ids = ARRAY[its_part || ' ' || its_name] AND at >= paused_at AND a.reason = btrim(why));
+    is_new := FOUND;
+  END IF;
+  PERFORM twinbox_audit_add('pause', why, CASE WHEN is_new THEN ARRAY[its_part || ' ' || its_name] END);
   -- Cancel waiting requests, because nobody expects a query to run when the pause ends.
   UPDATE twinbox_request
   SET outcome = 'cancelled', summary = 'A pause began before the run, so nothing was run.'
@@ -828,7 +921,7 @@ $$;
 -- Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message's id, a message key or an event
 -- key. One match can have several rows, so use is_ambiguous to tell whether an id has several meanings.
 -- If its_consumer is NULL, only events are searched. With read_payloads, the topic's payloads are searched for message keys too.
--- An id without a match is tried in the topic's other sources, unless a source is given. The setting twinbox.any_source overrides that.
+-- An event key is tried in all of the topic's sources, unless a source is given. The setting twinbox.any_source overrides that.
 
 CREATE OR REPLACE FUNCTION twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
@@ -846,20 +939,22 @@ AS $$
     UNION ALL
     SELECT * FROM twinbox_read_as_event(topic, source, its_consumer, key_parts, ids)
   ),
+  matched AS MATERIALIZED (
+    -- The row that erase leaves for an id that it did not find is no match.
+    SELECT given, kind, event FROM reading
+    WHERE is_known AND (kind <> 'stored' AND (SELECT message_id = '' AND outbox_origin(event) IS NULL FROM transactional_inbox_dead_letter WHERE id = stored)) IS NOT TRUE
+  ),
   further AS MATERIALIZED (
     SELECT *
     FROM twinbox_read_in_any_source(topic, its_consumer, key_parts, ARRAY(
-      SELECT unnest(ids) WHERE coalesce(CAST(nullif(current_setting('twinbox.any_source', true), '') AS boolean), source = '', true)
-      EXCEPT
-      -- The row that erase leaves for an id that it did not find is no match.
-      SELECT given FROM reading
-      WHERE is_known AND (kind <> 'stored' AND (SELECT message_id = '' AND outbox_origin(event) IS NULL FROM transactional_inbox_dead_letter WHERE id = stored)) IS NOT TRUE))
+      SELECT unnest(ids) WHERE coalesce(CAST(nullif(current_setting('twinbox.any_source', true), '') AS boolean), source = '', true))) AS f
+    WHERE NOT EXISTS (SELECT FROM matched AS m WHERE (m.given, m.kind, m.event) = (f.given, f.kind, f.event))
   ),
   known AS (
     SELECT *
     FROM reading
     -- erase also accepts the custom message key of a message that has not arrived, so that remains a possible meaning.
-    WHERE CASE WHEN given NOT IN (SELECT given FROM further) THEN is_known
+    WHERE CASE WHEN given NOT IN (SELECT given FROM further EXCEPT SELECT given FROM matched) THEN is_known
                ELSE read_payloads AND kind = 'key' AND given !~* '^event:' AND consumer <> '' AND key_parts <> 'attributes.outbox_id' END
     UNION ALL
     TABLE further
@@ -873,6 +968,9 @@ AS $$
             WHEN (a.kind, a.value) = (b.kind, b.value) THEN false
             ELSE ((a.consumer = b.consumer OR its_consumer = '') AND (a.event = b.event OR a.key = b.key OR a.stored = b.stored)) IS NOT TRUE
           END
+    UNION
+    -- A plain number never selects a stored message, because it may be the key of an event that does not exist.
+    SELECT given FROM known GROUP BY given HAVING bool_and(kind = 'stored' AND value = given)
     UNION
     -- While the list of sources is incomplete, another event may have had the key.
     SELECT given FROM further WHERE EXISTS (SELECT FROM pubsub_outbox_source WHERE topic_name = '' AND pubsub_outbox_source.source = '')
@@ -1144,13 +1242,20 @@ AS $$
     SELECT n, given, event AS selected, key
     FROM command, twinbox_readings(topic, CASE WHEN its_topic IN (topic, '') THEN its_source END, command.consumer, key_parts, spellings)
     WHERE is_known AND NOT is_ambiguous
+      AND (given !~ '[^\w:/.-]' OR NOT EXISTS (SELECT FROM twinbox_readings(topic, '', command.consumer, key_parts, ARRAY(SELECT twinbox_split(given) EXCEPT SELECT given)) AS part
+                                                WHERE part.is_known))
   ),
   tried AS (
     SELECT id, event, given, count(DISTINCT n) = count(DISTINCT n) FILTER (WHERE selected = event OR key = outbox_message_key(key_parts, event)) AS works
     FROM listed JOIN command USING (topic) LEFT JOIN reading USING (n, given)
     GROUP BY id, event, given
   )
-  SELECT DISTINCT ON (id) id, CASE WHEN works THEN given ELSE CAST(event AS text) END FROM tried ORDER BY id, works DESC, length(given)
+  SELECT DISTINCT ON (id) id, CASE
+    WHEN works THEN given
+    WHEN EXISTS (SELECT FROM pubsub_outbox WHERE event_key IS NOT NULL AND left(event_key, 100) COLLATE "C" = CAST(event AS text)) THEN upper(CAST(event AS text))
+    ELSE CAST(event AS text) END
+  FROM tried
+  ORDER BY id, works DESC, length(given)
 $$;
 
 -- ==== twinbox_spellings
@@ -1170,8 +1275,8 @@ AS $$
 $$;
 
 -- ==== twinbox_split
--- Splits a list of ids at commas and line breaks. If there are no ids, as in ",", it returns the text itself, because callers treat an empty result
--- as "select everything".
+-- Splits a list of ids at commas and line breaks. Ids that Twinbox has made may also be separated by spaces or semicolons, and numbers may have quotes
+-- or brackets. If there are no ids, as in ",", it returns the text itself, because callers treat an empty result as "select everything".
 
 CREATE OR REPLACE FUNCTION twinbox_split(ids text)
 RETURNS SETOF text
@@ -1179,7 +1284,12 @@ LANGUAGE sql
 IMMUTABLE
 STRICT
 AS $$
-  SELECT unnest(coalesce(nullif(array_remove(regexp_split_to_array(ids, '\s*[,\n]\s*'), ''), '{}'), ARRAY[ids]))
+  SELECT unnest(coalesce(array_agg(id ORDER BY n, m), ARRAY[ids]))
+  FROM (VALUES ('[\s\u00a0\u202f;''"\u2018-\u201d(){}]', '(?:[0-9a-f-]{36}|group-[0-9a-f]+|(?:stored|event|key):[0-9a-f-]+)')) AS pattern (gap, own),
+       regexp_split_to_table(btrim(ids, E' \t\r'), '\s*[,\n]\s*') WITH ORDINALITY AS pieces (piece, n),
+       unnest(CASE WHEN piece ~* format('^%1$s*(?:%2$s(?:%1$s+%2$s)*|[0-9a-f-]*)%1$s*$', gap, own) THEN regexp_split_to_array(piece, gap) ELSE ARRAY[piece] END)
+         WITH ORDINALITY AS parts (id, m)
+  WHERE id <> ''
 $$;
 
 -- ==== twinbox_tables
@@ -1267,3 +1377,33 @@ RETURNS uuid
 LANGUAGE sql
 IMMUTABLE
 RETURN CASE WHEN length(id) = 36 AND id ~* '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN CAST(id AS uuid) END;
+
+-- ==== twinbox_versions
+-- Locks what a repair would change, and returns a hash of each part's state. The console commits only the parts whose hash is that of the dry run.
+-- An automatic retry that fails in the same way, and has no effect, leaves the hash as it is.
+
+CREATE OR REPLACE FUNCTION twinbox_versions(action text, ids text[])
+RETURNS text[]
+LANGUAGE sql
+SET search_path FROM CURRENT
+SET enable_seqscan TO off
+SET jit TO off
+SECURITY DEFINER
+AS $$
+  SELECT call_lock(ARRAY(SELECT CAST(substring(unnest(ids) FROM '^stored:([0-9]{1,18})$') AS bigint)));
+  SELECT FROM twinbox_pause WHERE action = 'resume' AND part || ' ' || name = ANY (ids) FOR UPDATE;
+  SELECT FROM produce_changed WHERE action = 'accept_changed' AND id = ANY (ARRAY(SELECT twinbox_uuid(unnest(ids)))) ORDER BY id FOR UPDATE;
+  SELECT array_agg(left(md5(concat(CASE
+    WHEN action = 'resume' THEN (SELECT concat(id, reason) FROM twinbox_pause WHERE part || ' ' || name = given)
+    WHEN action = 'accept_changed' THEN (SELECT CAST(payload_hash AS text) FROM produce_changed WHERE id = twinbox_uuid(given))
+    WHEN action = 'erase' THEN (SELECT string_agg(CAST(ROW(key_number, open_calls, answer) AS text), '' ORDER BY consumer) FROM transactional_inbox_call
+                                WHERE consumer = ANY (ARRAY(SELECT consumer FROM transactional_inbox_consumer)) AND idempotency_key = given)
+    WHEN action LIKE 'outbox%' THEN (SELECT replace(state, 'waiting', 'due') FROM pubsub_outbox_status WHERE id = twinbox_uuid(given))
+    ELSE (SELECT CAST(ROW(l.idempotency_key, l.discarded_at, l.replay, l.error_kind, CASE l.due_at WHEN 'infinity' THEN l.last_dead_at END,
+                          call_state(l, c), c.key_number, c.open_calls, c.answer) AS text)
+          FROM transactional_inbox_dead_letter AS l
+          LEFT JOIN transactional_inbox_call AS c USING (consumer, idempotency_key)
+          WHERE l.id = CAST(substring(given FROM '^stored:([0-9]{1,18})$') AS bigint))
+  END)), 12) ORDER BY n)
+  FROM unnest(ids) WITH ORDINALITY AS list (given, n)
+$$;

@@ -1,6 +1,6 @@
 -- Applies a stored message whose call was made, using the response that you have looked up at the external service. Your response replaces
 -- any stored response.
--- @id      The event's id, the message key, or the id of the stored message. With repeat-call=0s, you can also pass a group of failures, or several ids separated by commas
+-- @id      The event's id, the message key, or stored:ID. With repeat-call=0s, you can also pass a group of failures, or several ids separated by commas
 -- @answer  The response, as handle.camel.yaml expects it in ${variable.response}
 -- @reason  Your reason, such as an incident number; kept in the audit trail
 WITH answered_before AS (

@@ -1,7 +1,7 @@
 -- Repeats refused calls with a new idempotency key, and applies their messages. It covers all of the consumer's dead letters unless you
 -- filter them. Calls that may have been made are skipped.
 -- @error_like=  Only messages whose last error contains this text
--- @ids=         Only these messages, which need not be dead letters: event ids, message keys, ids of stored messages or groups of failures, separated by commas
+-- @ids=         Only these messages, which need not be dead letters: event ids, message keys, stored:ID or groups of failures, separated by commas
 -- @reason       Your reason, such as an incident number; kept in the audit trail
 WITH given AS (
   SELECT * FROM inbox_find(:topic, :source, :consumer, :key_parts, :ids)

@@ -1,6 +1,6 @@
 -- Shows the state of events: scheduled, unpublished, dead event, published, not received, held back, failing, dead letter, applied
 -- or discarded. The column state is the state in the outbox. The columns dead_letter and waits_for are ids of stored messages, in any state.
--- @ids  Event ids (the attribute outbox_id), event keys, message keys or ids of stored messages, separated by commas
+-- @ids  Event ids (the attribute outbox_id), event keys, message keys or stored:ID, separated by commas
 SELECT wanted.id,
        CASE
          WHEN s.state = 'dead' THEN 'dead. Run outbox-replay or outbox-discard'
@@ -39,9 +39,9 @@ SELECT wanted.id,
         WHERE id = s.id AND accepted_hash IS DISTINCT FROM payload_hash) AS changed
 FROM (SELECT CASE WHEN given ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.outbox_id' THEN lower(given) ELSE given END AS id,
              CAST(min(CAST(event AS text)) AS uuid) AS event, min(key) AS key, min(stored) AS stored, bool_and(kind = 'stored') AS is_stored_id
-      FROM twinbox_resolve(:topic, :source, :consumer, :key_parts, ARRAY(SELECT twinbox_split(:ids)))
+      FROM twinbox_ids(:topic, :source, :consumer, :key_parts, :ids) AS ids, twinbox_resolve(:topic, :source, :consumer, :key_parts, ids)
       GROUP BY given
-      ORDER BY array_position(ARRAY(SELECT twinbox_split(:ids)), given)) AS wanted
+      ORDER BY min(array_position(ids, given))) AS wanted
 -- OFFSET 0 makes PostgreSQL look up one event at a time, instead of scanning the tables.
 LEFT JOIN LATERAL (SELECT * FROM inbox_message WHERE id = wanted.stored OFFSET 0) AS l ON true
 CROSS JOIN LATERAL (SELECT coalesce(l.consumer, :consumer), coalesce(l.key, wanted.key)) AS message (consumer, key)

@@ -12,9 +12,10 @@ SELECT f.id, n.event_key, n.type, f.key,
        c.idempotency_key || CASE WHEN c.key_number > 1 THEN '/' || c.key_number ELSE '' END AS idempotency_key, c.called_at,
        f.error, f.rows_without_limit
 FROM (SELECT *, count(*) OVER () AS rows_without_limit
-      FROM twinbox_failure
-      WHERE group_id = :group
+      FROM twinbox_failure AS f
+      WHERE group_id = :group AND (CAST(:page_search AS text) IS NULL OR twinbox_failure_has(part, f.id, f.key, f.ordering_key, f.error, :page_search))
       ORDER BY place
+      OFFSET :page_start
       LIMIT :limit) AS f
 CROSS JOIN twinbox_event_name(twinbox_uuid(f.id), CASE f.part WHEN 'inbox' THEN f.place END) AS n
 LEFT JOIN transactional_inbox_call AS c ON f.part = 'inbox' AND c.consumer = f.name AND c.idempotency_key = f.key

@@ -33,7 +33,9 @@ grouped AS (
   LEFT JOIN transactional_inbox_call AS c ON call_state IN ('unknown', 'carried out') AND c.consumer = name AND c.idempotency_key = f.key
   WHERE CASE part WHEN 'outbox' THEN :topic IN (name, '') ELSE name = ANY (ARRAY(TABLE consumer)) OR is_in_doubt END
   GROUP BY 1, 2, 3, 4, 5, 6
+  HAVING CAST(:page_search AS text) IS NULL OR group_id = :page_search OR bool_or(twinbox_failure_has(part, f.id, f.key, f.ordering_key, f.error, :page_search))
   ORDER BY count DESC, first_at, group_id
+  OFFSET :page_start
   LIMIT :limit
 ),
 export AS MATERIALIZED (

@@ -1,6 +1,6 @@
 -- Shows the payload and attributes of an event, a stored message or a rejected row, if twinbox.operate.show-payloads allows it. For a message with
 -- a call, it also shows the stored response or the service's last refusal. Each view is recorded in the audit trail.
--- @id             The event's id or event_key, the id or key of a stored message, or the id of a rejected row
+-- @id             The event's id or event_key, a message key, stored:ID, or the id of a rejected row
 -- @reason=Viewed  Why you need to see the payload; kept in the audit trail
 WITH named AS (
   SELECT * FROM twinbox_resolve(:topic, :source, :consumer, :key_parts, ARRAY[CAST(:id AS text)])

@@ -1,6 +1,6 @@
 -- Finds events by id, event key, message key or ordering key, and shows their state for each consumer, oldest first. It also finds event keys
 -- by their beginning, in every topic unless you pass --topic or --consumer. For example, INV-77 finds INV-77/reminder-1, but not INV-770.
--- @for        An event's id, its event_key or the beginning of it, a message key, the id of a stored message, or an ordering key. For an exact match of one kind, add the prefix stored:, event: or key:
+-- @for        An event's id, its event_key or the beginning of it, a message key, stored:ID, or an ordering key. For an exact match of one kind, add the prefix stored:, event: or key:
 -- @limit=100  The maximum number of rows to show. If there are more, exact matches and the newest are shown
 WITH topic (name) AS (
   SELECT CAST(:topic AS text) UNION SELECT twinbox_topics() WHERE :topic = '' AND :consumer = ''
@@ -8,11 +8,15 @@ WITH topic (name) AS (
 consumer AS (
   SELECT * FROM twinbox_consumers(:topic, :consumer, :key_parts)
 ),
-named AS (
+reading AS (
   SELECT r.*
   FROM topic,
        LATERAL (SELECT * FROM twinbox_consumers(name, :consumer, :key_parts) UNION SELECT :consumer, :key_parts) AS c,
        twinbox_readings(name, :source, c.consumer, coalesce(c.key_parts, 'attributes.outbox_id'), ARRAY[CAST(:for AS text)]) AS r
+),
+-- A plain number finds a stored message only as one of its several meanings.
+named AS (
+  SELECT * FROM reading WHERE EXISTS (SELECT FROM reading WHERE is_known AND (kind <> 'stored' OR value <> given)) OR kind <> 'stored'
 ),
 received AS (
   SELECT coalesce(inbox_event_id(attributes), (SELECT event FROM named WHERE stored = l.id ORDER BY event LIMIT 1), twinbox_uuid(idempotency_key)) AS event,
@@ -67,6 +71,7 @@ message AS (
 -- OFFSET 0 makes PostgreSQL look up one event at a time, instead of scanning all past events.
 newest AS (
   SELECT m.event, m.consumer, m.key, l.id, m.rows_without_limit, o.seq, o.is_cancelled, s.due_at, at,
+         (SELECT discard_reason FROM pubsub_outbox_done WHERE id = m.event),
          -- Sort the events of an ordering key in outbox order, even if the transaction of a later event began earlier.
          max(at) OVER (PARTITION BY o.topic_name, coalesce(o.ordering_key, CAST(m.event AS text)) ORDER BY o.seq) AS place
   FROM message AS m
@@ -79,7 +84,7 @@ newest AS (
 )
 SELECT coalesce(event_key, event_id) AS name, type,
        coalesce((outbox_origin(n.event)).topic_name, nullif(:topic, ''), (SELECT min(value) FROM twinbox_name WHERE setting = 'topic.name' AND used_by = n.consumer), '') AS topic,
-       n.consumer, CASE WHEN is_cancelled THEN 'cancelled in the outbox' ELSE state END AS state, waits_for,
+       n.consumer, CASE WHEN is_cancelled AND discard_reason = 'cancelled' THEN 'cancelled in the outbox' ELSE state END AS state, waits_for,
        coalesce(applied_at, discarded_at, last_failed_at, CASE state WHEN 'scheduled in the outbox' THEN due_at ELSE at END) AS at,
        CASE state WHEN 'scheduled in the outbox' THEN due_at END AS due_at, event_id AS event, CASE WHEN NOT is_cancelled THEN emitted_at END AS emitted_at,
        applied_at, ordering_key, published_at, attempts, last_failed_at, next_attempt_at, discarded_at, call_state, idempotency_key, error, repairs, advice,
@@ -92,7 +97,7 @@ SELECT coalesce(event_key, event_id) AS name, type,
        (twinbox_event_name(twinbox_uuid(waits_for), NULL)).event_key AS waits_for_event_key,
        n.rows_without_limit, nothing_found_hint
 FROM newest AS n
-CROSS JOIN coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event_id
+CROSS JOIN coalesce(CAST(n.event AS text), n.key, 'stored:' || n.id) AS event_id
 CROSS JOIN twinbox_event_name(n.event, n.id)
 CROSS JOIN LATERAL (SELECT * FROM twinbox_progress(n.event, n.consumer, n.key, n.id) OFFSET 0) AS p
 FULL JOIN hint ON false

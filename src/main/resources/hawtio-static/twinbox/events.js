@@ -1,7 +1,7 @@
 // The Events view, which finds events by id, ordering key or event key prefix, and shows how far each has been processed.
 import { Console, run, useRows } from './api.js';
 import { React, h, router, ui } from './lib.js';
-import { empty, eventLink, leftOut, link, loaded, problemAlert, stateLabel, storedId, utc } from './parts.js';
+import { empty, eventLink, leftOut, link, loaded, problemAlert, stateLabel, utc } from './parts.js';
 import { RepairButtons } from './repair.js';
 import { Reveal } from './reveal.js';
 
@@ -43,12 +43,12 @@ function Found({ wanted }) {
 /** @param {{rows: Row[]}} props `rows` has the event's state at each consumer */
 function Event({ rows }) {
   const { processes } = React.useContext(Console);
-  const [{ event, name, type, topic, ordering_key: orderingKey }] = rows;
+  const [{ event, name, title, type, topic, ordering_key: orderingKey }] = rows;
   // Offer repairs and the payload only for events of this console's topic, because both need a process of the event's topic.
   const isHere = [topic, ''].includes(processes[0].topic);
   const [look, setLook] = React.useState(/** @type {Answer | undefined} */ (undefined));
   const stored = rows.find((row) => row.stored_id)?.stored_id;
-  const id = rows[0].emitted_at || rows[0].event_key ? event : stored && storedId(stored);
+  const id = rows[0].emitted_at || rows[0].event_key ? event : stored;
   const audited = UUID.test(event) ? event : id || `key:${event}`;
   const shown = look?.result?.rows[0];
   const payloadButton = processes[0].showPayloads && id && h(ui.Button, {
@@ -57,8 +57,8 @@ function Event({ rows }) {
   const actions = isHere && h('div', { className: 'twinbox-row' }, link('audit', { ids: audited }, 'Its audit trail'), payloadButton);
   return h(ui.Card, { isCompact: true },
     h(ui.CardHeader, { actions: { actions, hasNoOffset: true } },
-      h(ui.CardTitle, { component: 'h2' }, h('code', null, name ?? event), ' ', type && h(ui.Label, { variant: 'outline' }, type)),
-      h('small', null, topic && `Topic ${topic}. `, name !== event && `Id ${event}. `, orderingKey && 'Ordering key ', orderingKey && eventLink(orderingKey))),
+      h(ui.CardTitle, { component: 'h2' }, h('code', { className: 'twinbox-key' }, title ?? name), ' ', type && h(ui.Label, { variant: 'outline' }, type)),
+      h('small', null, topic && `Topic ${topic}. `, (title ?? name) !== event && `Id ${event}. `, orderingKey && 'Ordering key ', orderingKey && eventLink(orderingKey))),
     h(ui.CardBody, { className: 'twinbox-stack' },
       rows[0].changed && h(ui.Alert, {
         variant: 'danger', isInline: true, title: 'Its event key was used again',
@@ -74,6 +74,7 @@ function Event({ rows }) {
 /** @param {{row: Row, isHere: boolean}} props */
 function Progress({ row, isHere }) {
   const isCancelled = row.state.startsWith('cancelled');
+  const neverEmitted = isCancelled || (row.state === 'discarded in the outbox' && !row.emitted_at);
   const trouble = row.state.startsWith('dead') ? 'danger' : row.state.startsWith('failing') ? 'warning' : undefined;
   const id = React.useId();
   /** @type {(title: string, time: string | null, variant?: 'success' | 'danger' | 'warning' | 'info') => React.ReactNode} */
@@ -83,11 +84,11 @@ function Progress({ row, isHere }) {
       variant: variant ?? 'pending', description: time && utc(time), 'aria-label': `${title}: ${variant ?? 'not yet'}`,
     }, title);
   const times = row.attempts === 1 ? 'once' : `${row.attempts} times`;
-  const stored = row.stored_id && storedId(row.stored_id);
+  const stored = row.stored_id;
   return h('section', { className: 'twinbox-progress' },
     h('div', null, h('h3', null, inOutbox(row) || !row.consumer ? 'All consumers' : row.consumer), stateLabel(row.state)),
     h('div', { className: 'twinbox-stack' },
-      isCancelled ? h('p', null, `This scheduled event was cancelled at ${utc(row.discarded_at)}, and never emitted.`) : h(ui.ProgressStepper, { 'aria-label': 'Progress' },
+      neverEmitted ? h('p', null, `This event was ${isCancelled ? 'cancelled' : 'discarded'} at ${utc(row.discarded_at)}, and never published.`) : h(ui.ProgressStepper, { 'aria-label': 'Progress' },
         row.due_at ? step('Scheduled for', row.due_at, 'info') : step('Emitted', row.emitted_at, 'success'),
         inOutbox(row) && row.attempts ? step(`Rejected ${times}`, null, trouble) : step('Published', row.published_at, inOutbox(row) ? undefined : 'success'),
         row.last_failed_at ? step(row.attempts ? `Tried ${times}` : 'Tried', row.last_failed_at, trouble ?? 'info')

@@ -1,10 +1,13 @@
 // The Failures view, which lists failures grouped by error, and the messages of a selected group.
 import { Console, useRows } from './api.js';
 import { React, h, router, ui } from './lib.js';
-import { ago, empty, errorText, eventLink, leftOut, link, loaded, number, plural, rowsTable, stateLabel, storedId, utc } from './parts.js';
+import { Paged, usePages } from './paging.js';
+import { ago, empty, errorText, eventLink, link, loaded, number, plural, rowsTable, stateLabel, utc } from './parts.js';
 import { RepairButtons } from './repair.js';
 
-/** @import {Answer, Row} from './api.js' */
+/** @import {Row} from './api.js' */
+
+const EMPTY_GROUP = empty('This group is empty now', 'Its messages were applied or discarded, or have another error or state.');
 
 /** @param {Row} group */
 const where = (group) => (group.part === 'outbox' ? 'outbox' : group.name);
@@ -13,51 +16,61 @@ const where = (group) => (group.part === 'outbox' ? 'outbox' : group.name);
 const state = (group) => h('div', { className: 'twinbox-row' },
   stateLabel(group.state), group.call_state && h(ui.Label, { variant: 'outline' }, `call ${group.call_state}`));
 
+/** @param {Row[]} groups */
+const groupsTable = (groups) => rowsTable('Failures', groups, {
+  Count: (group) => h('strong', { className: 'twinbox-figure' }, number(group.count)),
+  'Error, for example': (group) => link('failures', { group: group.group }, errorText(group.error || 'No error was recorded')),
+  'First event': (group) => group.event_key && eventLink(group.event_key),
+  Where: where,
+  State: state,
+  'Holds back': (group) => group.holds_back > 0 && number(group.holds_back),
+  First: (group) => ago(group.first_at),
+  Last: (group) => ago(group.last_at),
+});
+
 export function Failures() {
   const id = router.useSearchParams()[0].get('group');
-  const failures = useRows('failures', { limit: '200' });
-  if (id) {
-    return h(Group, { key: id, id, failures });
-  }
-  return loaded(failures, (result) => (result.rows.length
-    ? h(React.Fragment, null,
-      rowsTable('Failures', result.rows, {
-        Count: (group) => h('strong', { className: 'twinbox-figure' }, number(group.count)),
-        'Error, for example': (group) => link('failures', { group: group.group }, errorText(group.error || 'No error was recorded')),
-        'First event': (group) => group.event_key && eventLink(group.event_key),
-        Where: where,
-        State: state,
-        'Holds back': (group) => group.holds_back > 0 && number(group.holds_back),
-        First: (group) => ago(group.first_at),
-        Last: (group) => ago(group.last_at),
-      }),
-      leftOut(result))
-    : empty('No failures', 'No event or message of this topic is failing or dead.', 'success')));
+  return id ? h(Group, { key: id, id }) : h(Groups);
 }
 
-/** @param {{id: string, failures: Answer}} props */
-function Group({ id, failures }) {
-  const members = useRows('failure-group', { group: id });
-  const [ticked, setTicked] = React.useState(/** @type {string[]} */ ([]));
+function Groups() {
+  const none = empty('No failures', 'No event or message of this topic is failing or dead.', 'success');
+  return h(Paged, { pages: usePages('failures'), hint: 'Search errors and keys', show: groupsTable, none });
+}
+
+/** @param {{member: string}} props a message or event of a group that has become empty, for example because its messages are now dead letters */
+function Successor({ member }) {
+  return loaded(useRows('failures', { page_search: member }), ({ rows }) => (rows.length
+    ? h(React.Fragment, null, h('p', null, 'This group is empty now, because its error or state has changed. It has moved here:'), groupsTable(rows))
+    : EMPTY_GROUP));
+}
+
+/** @param {{id: string}} props */
+function Group({ id }) {
+  const failures = useRows('failures', { page_search: id });
+  const pages = usePages('failure-group', { group: id });
+  const lastMember = React.useRef('');
+  const [ticked, setTicked] = React.useState(/** @type {Row[]} */ ([]));
   const { changes } = React.useContext(Console);
   React.useEffect(() => setTicked([]), [changes]);
-  // Keep a message selected until a commit, even if it leaves the group. An empty selection would make a repair act on the whole group.
-  const tick = (/** @type {Row} */ row) => setTicked(ticked.includes(row.id) ? ticked.filter((other) => other !== row.id) : [...ticked, row.id]);
-  const rows = members.result?.rows ?? [];
-  const chosen = ticked.filter((one) => rows.some((row) => row.id === one));
+  // Keep a message selected until a commit, even if it leaves the group or the page. An empty selection would make a repair act on the whole group.
+  const isTicked = (/** @type {Row} */ row) => ticked.some((one) => one.id === row.id);
+  const tick = (/** @type {Row} */ row) => setTicked(isTicked(row) ? ticked.filter((one) => one.id !== row.id) : [...ticked, row]);
+  const rows = pages.answer.result?.rows ?? [];
+  lastMember.current = rows.at(-1)?.id ?? lastMember.current;
 
   return h(React.Fragment, null,
     h(ui.Breadcrumb, null, h(ui.BreadcrumbItem, null, link('failures', {}, 'All failures')), h(ui.BreadcrumbItem, { isActive: true }, id)),
     loaded(failures, (result) => {
       const group = result.rows.find((row) => row.group === id);
       if (!group) {
-        return empty('This group is empty now', 'Its messages were applied or discarded, or have another error or state.');
+        return lastMember.current ? h(Successor, { member: lastMember.current }) : EMPTY_GROUP;
       }
       const lookUp = group.call_state === 'unknown';
       const isReplayed = group.state.startsWith('dead') && rows.length > 0 && rows.every((row) => row.next_attempt_at);
       const differ = rows.some((row) => row.error !== group.error);
-      const failure = { ...group, idempotency_key: rows.find((row) => row.id === chosen[0])?.idempotency_key };
-      const ids = group.part === 'inbox' ? chosen.map(storedId) : chosen;
+      const failure = { ...group, idempotency_key: ticked[0]?.idempotency_key };
+      const ids = ticked.map((row) => row.id);
       return h(React.Fragment, null,
         h(ui.Card, { isCompact: true },
           h(ui.CardHeader, { actions: { actions: state(group), hasNoOffset: true } },
@@ -69,10 +82,10 @@ function Group({ id, failures }) {
             h('p', null, isReplayed ? 'The messages below have been replayed, and are waiting for their consumer.' : group.advice),
             h(RepairButtons, { failure, consumer: group.part === 'inbox' ? group.name : '', chosen: ids, all: ticked.length ? undefined : group }),
             ticked.length > 0 && h('div', null, h(ui.Button, { variant: 'link', isInline: true, onClick: () => setTicked([]) }, 'Clear the selection')))),
-        !failures.problem && loaded(members, (list) => h(React.Fragment, null,
+        !failures.problem && h(Paged, { pages, hint: 'Search errors and keys', none: null, show: () =>
           rowsTable('Messages of the group', rows, {
-            Select: (row) => h(ui.Checkbox, { id: `tick-${row.id}`, 'aria-label': `Select ${row.key ?? row.id}`, isChecked: ticked.includes(row.id), onChange: () => tick(row) }),
-            Event: (row) => eventLink(row.key ?? storedId(row.id), row.event_key ?? undefined),
+            Select: (row) => h(ui.Checkbox, { id: `tick-${row.id}`, 'aria-label': `Select ${row.event_key ?? row.key ?? row.id}`, isChecked: isTicked(row), onChange: () => tick(row) }),
+            Event: (row) => eventLink(row.key ?? row.id, row.event_key ?? undefined),
             Type: (row) => row.type,
             'Ordering key': (row) => row.ordering_key && eventLink(row.ordering_key),
             'Idempotency key to look up': (row) => lookUp && !group.at_most_once && h('code', { className: 'twinbox-name' }, row.idempotency_key),
@@ -81,7 +94,6 @@ function Group({ id, failures }) {
             'Last failed': (row) => !lookUp && ago(row.last_failed_at),
             'Next attempt': (row) => row.next_attempt_at && h('time', null, utc(row.next_attempt_at)),
             Error: (row) => !lookUp && differ && errorText(row.error),
-          }),
-          leftOut(list))));
+          }) }));
     }));
 }

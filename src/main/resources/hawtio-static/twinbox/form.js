@@ -1,7 +1,9 @@
 // The form that runs an operation. It shows a dry run, asks for a reason, commits, and then shows the outcome.
-import { Console, run, useRows } from './api.js';
+import { Console, run } from './api.js';
+import { Committing } from './dialog.js';
 import { React, h, ui } from './lib.js';
-import { leftOut, loaded, number, plural, problemAlert, rowsTable, stateLabel, storedId, utc, viewOnly } from './parts.js';
+import { Outcome, changedEvents, hasOutcome } from './outcome.js';
+import { leftOut, number, plural, problemAlert, rowsTable, utc, viewOnly } from './parts.js';
 import { Reveal } from './reveal.js';
 
 /** @import {Answer, Field, Operation, Result, Values} from './api.js' */
@@ -18,7 +20,7 @@ function input({ name, description, defaultValue }, value, set, autoFocus) {
     // Use a text area for ids and responses, because a single-line input would join pasted lines.
     name === 'ids' || name === 'answer'
       ? h(ui.TextArea, { ...props, rows: 2, resizeOrientation: 'vertical', onChange: (_, text) => set(text) })
-      : h(ui.TextInput, { ...props, onChange: (_, text) => set(text) }),
+      : h(ui.TextInput, { ...props, pattern: isRequired ? '.*\\S.*' : undefined, onChange: (_, text) => set(text) }),
     h(ui.FormHelperText, null, h(ui.HelperText, { id: `${id}-help` }, h(ui.HelperTextItem, null, description))));
 }
 
@@ -32,18 +34,20 @@ const form = (submit, ...children) => h(ui.Form, {
   },
 }, ...children);
 
-/** @param {string} operation */
-export const idsField = (operation) => (operation === 'call-answer' ? 'id' : 'ids');
-
-/** @type {(operation: string, ids: string) => string} */
-const spelled = (operation, ids) => (/^(inbox|call)-/.test(operation) ? ids.split(',').map(storedId).join(',') : ids);
-
 /** @param {Result} result */
 const notes = (result) => result.notes.map((note, i) => h(ui.Alert, { key: i, variant: 'warning', isInline: true, isPlain: true, title: note }));
 
 /** @param {Result} result */
 const figures = ({ rows }) => rows.length === 1 && Object.values(rows[0]).every((value) => typeof value === 'number')
   && Object.entries(rows[0]).map(([name, value]) => `${number(value)} ${name.replaceAll('_', ' ')}`).join(', ');
+
+/**
+ * Our own repairs record each change in the audit trail. A folder's own operation has no effect if it only reports counts of 0.
+ * @type {(operation: Operation, result: Result) => boolean}
+ */
+const hasEffect = ({ builtIn }, { repair, changed, rows }) => (builtIn
+  ? repair !== null
+  : changed && !(rows.length === 1 && Object.values(rows[0]).every((value) => value === 0)));
 
 /** @type {(operation: Operation, result: Result, committed?: boolean) => string} */
 function summary(operation, result, committed) {
@@ -78,19 +82,19 @@ export function OperationForm({ operation, consumer, initial, given = {}, danger
   const reasonField = operation.fields.find(isAskedLast);
   const [values, setValues] = React.useState({ ...initial, ...given });
   const [reason, setReason] = React.useState('');
-  const [busy, setBusy] = React.useState(false);
+  const [busy, setBusy] = React.useState(/** @type {'' | 'dry run' | 'commit'} */ (''));
   const [answer, setAnswer] = React.useState(/** @type {Answer & {values?: Values, committed?: boolean}} */ ({}));
+  const tellDialog = React.useContext(Committing);
+  React.useEffect(() => tellDialog(busy === 'commit'), [busy]);
 
-  /** @type {(all: Values, commit: boolean) => Promise<void>} */
-  async function send(all, commit) {
-    setBusy(true);
-    const next = await run(processes, operation.name, all, { consumer, commit });
-    setAnswer({ ...next, values, committed: commit });
-    setBusy(false);
-    if (commit) changed();
-    if (commit && next.result) done?.();
+  async function dryRun() {
+    if (busy) return;
+    setBusy('dry run');
+    // Some repairs skip what has been decided for the same reason, so use a reason that no commit can have had.
+    const all = reasonField ? { ...values, reason: `dry run at ${Date.now()}`, 'dry run': '' } : values;
+    setAnswer({ ...await run(processes, operation.name, all, { consumer }), values });
+    setBusy('');
   }
-  const dryRun = () => send(reasonField ? { ...values, reason: 'dry run' } : values, false);
   const startsAtOnce = Boolean(close) && fields.length === 0 && !operation.refused;
   React.useEffect(() => {
     if (startsAtOnce) dryRun();
@@ -98,66 +102,45 @@ export function OperationForm({ operation, consumer, initial, given = {}, danger
 
   // Editing a field discards the dry run's result, which hides the commit button until the next dry run.
   const { result, problem, committed } = answer.values === values ? answer : /** @type {typeof answer} */ ({});
-  function commit() {
-    // Commit only the ids that the dry run showed, even if more messages have failed since. The exception is inbox-assign-key, whose audit
-    // record mixes message keys with the ids.
-    /** @type {Values} */
-    const same = result?.repair && operation.name !== 'inbox-assign-key' ? { [idsField(operation.name)]: spelled(operation.name, result.repair.ids) } : {};
-    send({ ...values, ...same, ...(reasonField && { reason }) }, true);
+  async function commit() {
+    if (busy) return;
+    setBusy('commit');
+    // The server changes only what the dry run has shown, and only if that is still in the same state.
+    const shown = result?.repair ? JSON.stringify(result.repair) : '';
+    const next = await run(processes, operation.name, { ...values, ...(reasonField && { reason }), 'dry run': shown }, { consumer, commit: true });
+    setAnswer({ ...next, values, committed: true });
+    setBusy('');
+    changed();
+    if (next.result) done?.();
   }
-  const changesNothing = result?.rows.length === 1 && Object.values(result.rows[0]).every((value) => value === 0);
-  const asks = result?.changed && !committed && !changesNothing;
-  const planned = result && action?.(Object.values(result.rows[0])[0]);
-  const closeButton = close && h(ui.Button, { variant: committed ? 'secondary' : 'link', autoFocus: committed, onClick: close }, asks ? 'Cancel' : 'Close');
+  const changes = result && hasEffect(operation, result);
+  const asks = changes && !committed;
+  const planned = asks && action?.(result.repair?.ids.length ?? 0);
+  const closeButton = close && h(ui.Button, {
+    variant: committed ? 'secondary' : 'link', autoFocus: committed, isDisabled: busy === 'commit', onClick: close,
+  }, asks ? 'Cancel' : 'Close');
   if (operation.refused) return h(React.Fragment, null, viewOnly(), h('div', null, closeButton));
 
   return h(React.Fragment, null,
     !(close && committed && result) && (!startsAtOnce || problem) && form(dryRun,
-      fields.map((field) => input(field, values[field.name] ?? '', (value) => setValues({ ...values, [field.name]: value }))),
-      h('div', null, h(ui.Button, { type: 'submit', variant: asks ? 'secondary' : 'primary', isAriaDisabled: busy }, reasonField ? 'Dry run' : 'Run'))),
+      fields.map((field) => input(field, values[field.name] ?? '', (value) => busy === 'commit' || setValues({ ...values, [field.name]: value }))),
+      h('div', null, h(ui.Button, { type: 'submit', variant: asks ? 'secondary' : 'primary', isAriaDisabled: Boolean(busy) }, reasonField ? 'Dry run' : 'Run'))),
     busy && !result && h(ui.Spinner, { size: 'lg', 'aria-label': 'Running' }),
     problemAlert(problem),
     result && h(React.Fragment, null,
       (result.changed || reasonField) && h(ui.Alert, {
-        variant: committed && !result.repair ? 'success' : 'info', isInline: true, isLiveRegion: true,
-        title: planned && !committed
-          ? `This would ${planned[0].toLowerCase()}${planned.slice(1)}`
-          : summary(operation, result, committed),
-      }, !committed && (asks ? 'Nothing has changed yet.' : 'There is nothing to commit.')),
-      !brief && !((result.changed || reasonField) && figures(result)) && rows(result, operation),
+        variant: !changes ? 'warning' : committed && !hasOutcome(result.repair?.action ?? '') ? 'success' : 'info', isInline: true, isLiveRegion: true,
+        title: !changes ? (committed ? 'Nothing was changed' : 'There is nothing to commit')
+          : planned ? `This would ${planned[0].toLowerCase()}${planned.slice(1)}` : summary(operation, result, committed),
+      }, asks && (busy === 'commit' ? 'Committing. This can no longer be cancelled.' : 'Nothing has changed yet.')),
+      result.repair && changedEvents(result.repair),
+      !brief && !((result.changed || reasonField) && (figures(result) || !result.rows.length)) && rows(result, operation),
       leftOut(result),
       notes(result),
-      committed && result.repair && h(Outcome, { repair: result.repair.number })),
+      committed && result.repair && hasOutcome(result.repair.action) && h(Outcome, { repair: result.repair.number })),
     asks
-      ? form(() => busy || commit(),
+      ? form(commit,
         reasonField && input(reasonField, reason, setReason, true),
-        h('div', { className: 'twinbox-row' }, h(ui.Button, { type: 'submit', variant: danger ? 'danger' : 'primary', isLoading: busy }, planned ?? 'Commit'), closeButton))
+        h('div', { className: 'twinbox-row' }, h(ui.Button, { type: 'submit', variant: danger ? 'danger' : 'primary', isLoading: busy === 'commit' }, planned || 'Commit'), closeButton))
       : closeButton && h('div', null, closeButton));
-}
-
-/** @param {{repair: number}} props */
-export function Outcome({ repair }) {
-  const { changed } = React.useContext(Console);
-  const [isFinal, setFinal] = React.useState(false);
-  const outcome = useRows('outcome', { repair: String(repair) }, isFinal ? 10 : 1);
-  const counts = outcome.result?.rows ?? [];
-  const all = counts.reduce((sum, row) => sum + row.count, 0);
-  const pending = counts.find((row) => row.outcome === 'pending')?.count ?? 0;
-  React.useEffect(() => {
-    if (outcome.result && !pending && !isFinal) {
-      setFinal(true);
-      changed();
-    }
-  }, [outcome.result]);
-  const failed = counts.find((row) => row.outcome === 'failed again');
-  if (counts.some((row) => row.run)) {
-    return h('div', { className: 'twinbox-stack', role: 'status' }, counts.map((row) => h('p', { key: row.run }, stateLabel(row.outcome), ' ', row.run)));
-  }
-  const variant = failed ? 'danger' : pending ? undefined : counts.some((row) => row.outcome === 'held back') ? 'warning' : 'success';
-  return loaded(outcome, () => all > 0 && h(React.Fragment, null,
-    h(ui.Progress, { title: 'Outcome', max: all, value: all - pending, variant, label: `${number(all - pending)} of ${number(all)}`, valueText: `${all - pending} of ${all}` }),
-    h('div', { className: 'twinbox-row', role: 'status' },
-      counts.map((row) => h('span', { key: row.outcome }, stateLabel(row.outcome, `${number(row.count)} ${row.outcome}`)))),
-    failed && h('pre', null, failed.error),
-    pending > 0 && h('p', { className: 'twinbox-subtle' }, 'Waiting for consume or dispatch, which continue if you leave this page. The audit trail links to the outcome.')));
 }

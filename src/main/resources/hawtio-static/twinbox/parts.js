@@ -30,14 +30,8 @@ export const ago = (time) => time && h('time', { title: utc(time) }, `${age(time
 /** @type {(view: string, query: Record<string, string>, ...text: ReactNode[]) => ReactNode} */
 export const link = (view, query, ...text) => h(router.Link, { to: `/twinbox/${view}?${new URLSearchParams(query)}` }, ...text);
 
-/**
- * Prefixes a stored message's id with `stored:`, because an operation could mistake a bare number for a message key.
- * @param {string | number} id
- */
-export const storedId = (id) => `stored:${id}`;
-
 /** @type {(id: string, name?: string) => ReactNode} */
-export const eventLink = (id, name = id) => link('events', { for: id }, h('code', { className: name.length > 40 ? '' : 'twinbox-name' }, name));
+export const eventLink = (id, name = id) => link('events', { for: id }, h('code', { className: name.length > 40 ? 'twinbox-key' : 'twinbox-name' }, name));
 
 /** @param {string} text */
 export const errorText = (text) => h('code', { className: 'twinbox-error' }, text);

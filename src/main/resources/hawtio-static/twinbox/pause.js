@@ -1,5 +1,6 @@
 // The button and dialog that pause or resume a topic's query, its publishing or a consumer.
 import { Console, operationsOf } from './api.js';
+import { Dialog } from './dialog.js';
 import { OperationForm } from './form.js';
 import { React, h, ui } from './lib.js';
 
@@ -14,9 +15,7 @@ export function PauseButton({ part, name, paused }) {
   const close = () => setVerb('');
   return h(React.Fragment, null,
     h(ui.Button, { variant: paused ? 'primary' : 'secondary', size: 'sm', 'aria-label': `${next} ${what}`, onClick: () => setVerb(next) }, next),
-    operation && h(ui.Modal, { isOpen: true, variant: 'medium', onClose: close, className: 'twinbox', 'aria-labelledby': 'twinbox-pause' },
-      h(ui.ModalHeader, { labelId: 'twinbox-pause', title: `${verb} ${what}` }),
-      h(ui.ModalBody, { className: 'twinbox-stack' },
-        h('p', null, operation.description),
-        h(OperationForm, { operation, close, brief: true, consumer: '', given: { part, name }, action: () => `${verb} ${what}` }))));
+    operation && h(Dialog, { title: `${verb} ${what}`, close },
+      h('p', null, operation.description),
+      h(OperationForm, { operation, close, brief: true, consumer: '', given: { part, name }, action: () => `${verb} ${what}` })));
 }

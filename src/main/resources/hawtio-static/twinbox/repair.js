@@ -1,6 +1,7 @@
 // The buttons that repair a failure, and their dialog.
 import { Console, operationsOf } from './api.js';
-import { OperationForm, idsField } from './form.js';
+import { Dialog } from './dialog.js';
+import { OperationForm } from './form.js';
 import { React, h, ui } from './lib.js';
 import { number, plural, viewOnly } from './parts.js';
 
@@ -43,7 +44,8 @@ export function RepairButtons({ failure, consumer, chosen, all }) {
     operations.map((operation, i) => {
       const { verb, danger } = REPAIRS[operation];
       const single = asGroup ? undefined : REPAIRS[operation].single;
-      const ids = all ? all.group : chosen.join(',');
+      // In upper case, an id cannot be mistaken for another event's key.
+      const ids = all ? all.group : chosen.join('\n').toUpperCase();
       return h(ui.Button, {
         key: operation,
         variant: i === 0 && !danger ? 'primary' : 'secondary',
@@ -63,24 +65,18 @@ export function RepairDialog({ repair, close }) {
   if (!operation) return null;
   const { verb, danger } = REPAIRS[operation.name];
   const single = repair.asGroup ? undefined : REPAIRS[operation.name].single;
-  return h(ui.Modal, { isOpen: true, variant: 'medium', onClose: close, className: 'twinbox', 'aria-labelledby': 'twinbox-repair' },
-    h(ui.ModalHeader, {
-      labelId: 'twinbox-repair',
-      title: single ?? `${verb} ${noun(operation.name)}s`,
-      description: repair.consumer ? `Consumer ${repair.consumer}` : 'Outbox',
-      titleIconVariant: danger ? 'warning' : undefined,
-    }),
-    h(ui.ModalBody, { className: 'twinbox-stack' },
-      !isDone && h('p', null, operation.name.endsWith('replay') ? repair.advice : operation.description),
-      !isDone && single && (repair.idempotencyKey
-        ? h('p', null, 'Look up ', h('code', null, repair.idempotencyKey), ' at the service, plus any suffix that call.camel.yaml adds.')
-        : h('p', null, "The service does not support idempotency keys. Look for the call in the service's log, by its time and what it sent.")),
-      repair.holdsBack
-        ? h('p', null, `These ${noun(operation.name)}s hold back ${number(repair.holdsBack)} more, which will then follow in order.`)
-        : repair.holdsBack === undefined && verb === 'Discard' && h('p', null, 'Later events with the same ordering key will no longer be held back.'),
-      h(OperationForm, {
-        operation, danger, close, consumer: repair.consumer, done: () => setDone(true),
-        action: (count) => `${verb} ${plural(count, noun(operation.name))}`,
-        given: { [idsField(operation.name)]: repair.ids, error_like: '' },
-      })));
+  const title = single ?? `${verb} ${noun(operation.name)}s`;
+  return h(Dialog, { title, description: repair.consumer ? `Consumer ${repair.consumer}` : 'Outbox', danger, close },
+    !isDone && h('p', null, operation.name.endsWith('replay') ? repair.advice : operation.description),
+    !isDone && single && (repair.idempotencyKey
+      ? h('p', null, 'Look up ', h('code', null, repair.idempotencyKey), ' at the service, plus any suffix that call.camel.yaml adds.')
+      : h('p', null, "The service does not support idempotency keys. Look for the call in the service's log, by its time and what it sent.")),
+    repair.holdsBack
+      ? h('p', null, `These ${noun(operation.name)}s hold back ${number(repair.holdsBack)} more, which will then follow in order.`)
+      : repair.holdsBack === undefined && verb === 'Discard' && h('p', null, 'Later events with the same ordering key will no longer be held back.'),
+    h(OperationForm, {
+      operation, danger, close, consumer: repair.consumer, done: () => setDone(true),
+      action: (count) => `${verb} ${plural(count, noun(operation.name))}`,
+      given: { id: repair.ids, ids: repair.ids, error_like: '' },
+    }));
 }

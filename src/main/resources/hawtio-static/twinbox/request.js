@@ -1,5 +1,6 @@
 // The button and dialog that ask the service to run a query or reconcile now.
 import { Console, operationsOf } from './api.js';
+import { Dialog } from './dialog.js';
 import { OperationForm } from './form.js';
 import { React, h, ui } from './lib.js';
 
@@ -13,9 +14,7 @@ export function RequestButton({ job, name, label }) {
   const close = () => setOpen(false);
   return h('div', null,
     h(ui.Button, { variant: 'secondary', size: 'sm', onClick: () => setOpen(true) }, label),
-    isOpen && h(ui.Modal, { isOpen, variant: 'medium', onClose: close, className: 'twinbox', 'aria-labelledby': 'twinbox-request' },
-      h(ui.ModalHeader, { labelId: 'twinbox-request', title }),
-      h(ui.ModalBody, { className: 'twinbox-stack' },
-        h('p', null, job === 'produce' ? 'Every new row becomes an event, which the consumers apply.' : 'This looks for lost events, and compares the amounts.', ' The schedule stays as it is.'),
-        h(OperationForm, { operation, close, brief: true, consumer: '', given: { job, name }, action: () => title }))));
+    isOpen && h(Dialog, { title, close },
+      h('p', null, job === 'produce' ? 'Every new row becomes an event, which the consumers apply.' : 'This looks for lost events, and compares the amounts.', ' The schedule stays as it is.'),
+      h(OperationForm, { operation, close, brief: true, consumer: '', given: { job, name }, action: () => title })));
 }

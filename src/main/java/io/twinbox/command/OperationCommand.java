@@ -8,7 +8,6 @@ import io.twinbox.command.cli.Target;
 import io.twinbox.command.cli.Target.Side;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.SqlState;
-import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.SqlOperations.Result;
@@ -64,7 +63,7 @@ final class OperationCommand implements Callable<Integer> {
         flag(
             "--yes", "Commit the changes. Without --yes, this is a dry run, which is rolled back"));
     spec.addOption(flag("--json", "Print JSON instead of a table"));
-    if (lacksField("database")) {
+    if (!file.hasField("database")) {
       spec.addOption(
           OptionSpec.builder("--database")
               .type(Side.class)
@@ -92,16 +91,7 @@ final class OperationCommand implements Callable<Integer> {
 
   /** A topic's file may replace ours. */
   private boolean isAwaitable() {
-    return Trait.AWAITABLE.appliesTo(file.name()) && lacksField("wait");
-  }
-
-  private boolean lacksField(String name) {
-    return file.fields().stream().noneMatch(field -> field.name().equals(name));
-  }
-
-  private boolean isRepair() {
-    return file.fields().stream()
-        .anyMatch(field -> field.name().equals("reason") && field.required());
+    return Trait.AWAITABLE.appliesTo(file.name()) && !file.hasField("wait");
   }
 
   private boolean isPause() {
@@ -142,7 +132,7 @@ final class OperationCommand implements Callable<Integer> {
     }
     boolean commit = given.hasMatchedOption("--yes");
     Databases databases = new Databases(environment).distinct();
-    Side chosen = lacksField("database") ? given.matchedOptionValue("--database", null) : null;
+    Side chosen = !file.hasField("database") ? given.matchedOptionValue("--database", null) : null;
     Target target = Target.of(file.name(), arguments, chosen, environment);
     Side side = chosen == null ? target.side() : chosen;
     DataSource database = side == null ? databases.primary() : side.in(databases);
@@ -163,7 +153,7 @@ final class OperationCommand implements Callable<Integer> {
                 side == null && databases.hasSeparateInbox()
                     ? lookInBoth(databases, arguments, settings)
                     : new SqlOperations(database, settings).run(file, arguments, WHO, commit));
-    boolean underWay = commit && isAwaitable() && result.repair() != null;
+    boolean underWay = commit && isAwaitable() && !isPause() && result.repair() != null;
     Integer seconds = isAwaitable() ? given.matchedOptionValue("--wait", null) : null;
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
@@ -214,18 +204,14 @@ final class OperationCommand implements Callable<Integer> {
           result.repair().number(),
           databases.hasSeparateInbox() ? " --database=" + side : "");
     }
-    if (has(outcome, "pending")) {
-      for (Map<String, Object> paused : pauses(operations)) {
-        err.printf("Note that %s of %s is paused.%n", paused.get("part"), paused.get("name"));
-      }
-    }
+
     if (neverRan) {
       err.printf(
           "Warning: the %s has never run in this database. If it runs elsewhere or under another name, %s. Check the name and the database (docs/restore.md#two-databases).%n",
           target.describe(), isPause() ? "it is NOT paused" : "this command has not reached it");
     }
     // A consumer may be paused before its first start. An erase is recorded even if it is repeated.
-    boolean mustChange = (neverRan && isRepair() && !isPause()) || isErase();
+    boolean mustChange = (neverRan && file.isRepair() && !isPause()) || isErase();
     if (result.missed() || (mustChange && !result.changed())) {
       return 1;
     }
@@ -322,12 +308,10 @@ final class OperationCommand implements Callable<Integer> {
   private String argument(ParseResult given, SqlFile.Field field) {
     Object value = given.matchedOptionValue(option(field), null);
     String text =
-        Argument.clean(
-            field.name(),
-            value instanceof List<?> parts
-                ? StringUtils.collectionToCommaDelimitedString(parts)
-                : (String) value);
-    if (text != null && text.isEmpty()) {
+        value instanceof List<?> parts
+            ? StringUtils.collectionToDelimitedString(parts, "\n")
+            : (String) value;
+    if (text != null && text.isBlank()) {
       // A variable that is empty by mistake must not select everything.
       throw new ParameterException(
           spec.commandLine(),

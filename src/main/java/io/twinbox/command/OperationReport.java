@@ -4,6 +4,8 @@ import com.google.common.collect.Maps;
 import io.twinbox.command.cli.Lines;
 import io.twinbox.command.cli.RecordedName;
 import io.twinbox.command.cli.Shell;
+import io.twinbox.operate.ListedKeys;
+import io.twinbox.operate.Repair;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations.Result;
 import io.twinbox.operate.StateName;
@@ -13,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -46,6 +50,10 @@ record OperationReport(Environment environment, SqlFile file) {
     } else {
       omitted = Table.print(out, result.rows(), result.total() != null);
     }
+    if (result.repair() != null && !result.repair().first().isEmpty()) {
+      err.println(commit ? "This has changed:" : "This would change:");
+      printEvents(result.repair(), err);
+    }
     result.notes().forEach(err::println);
     advice.forEach(text -> err.printf("%n%s%n", text));
     if (!omitted.isEmpty()) {
@@ -57,6 +65,22 @@ record OperationReport(Environment environment, SqlFile file) {
     }
     if (file.isBuiltIn() && file.name().equals("failures")) {
       suggestReplay(result.rows(), err);
+    }
+  }
+
+  private static void printEvents(Repair repair, PrintWriter out) {
+    for (Repair.Item item : repair.first()) {
+      String more =
+          Stream.of(item.consumer(), item.id())
+              .filter(it -> it != null && !it.equals(item.name()))
+              .collect(Collectors.joining(", "));
+      out.println(
+          "  "
+              + Lines.oneLine(item.name())
+              + (more.isEmpty() ? "" : "  (%s)".formatted(Lines.oneLine(more))));
+    }
+    if (repair.ids().size() > repair.first().size()) {
+      out.printf("  and %,d more%n", repair.ids().size() - repair.first().size());
     }
   }
 
@@ -83,6 +107,9 @@ record OperationReport(Environment environment, SqlFile file) {
   private void adaptForPeople(Map<String, Object> row) {
     if (row.get("repair_with") instanceof String variable) {
       row.put("repair_with", variable.replace("TWINBOX_CONSUMER=", "--consumer="));
+    }
+    if (file.isBuiltIn()) {
+      row.remove(file.name().equals("audit") ? "ids" : ListedKeys.TITLE);
     }
     if (file.isBuiltIn() && row.remove("waits_for_event_key") instanceof String eventKey) {
       row.put("waits_for", eventKey);

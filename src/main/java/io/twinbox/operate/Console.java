@@ -109,7 +109,7 @@ public class Console {
       throws JsonProcessingException {
     try {
       Map<String, String> values = JSON.readValue(arguments, new TypeReference<>() {});
-      values.replaceAll(Argument::clean);
+
       SqlFile file = SqlFile.named(operation, files);
       return JSON.writeValueAsString(
           Viewer.guard(

@@ -9,7 +9,9 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /** People copy keys from a listing into a repair, so each must select the event in its row. */
-final class ListedKeys {
+public final class ListedKeys {
+  /** The column in which search keeps the key as it is, for the title of a card in the console. */
+  public static final String TITLE = "title";
 
   /** The column in which failures returns the id of a group's first event. It is not shown. */
   static final String FIRST_ID = "first_id";
@@ -17,8 +19,9 @@ final class ListedKeys {
   private static final String MAY_LOOK_UP =
       "SELECT has_function_privilege(to_regproc('twinbox_spell_keys'), 'EXECUTE') IS TRUE";
 
-  /** Matches a comma, at which --ids is split, or what a table prints as one space. */
-  private static final Pattern CHANGED_BY_COPYING = Pattern.compile("[,\\p{Cc}]| {2}");
+  /** Matches what a table does not print as it is. */
+  private static final Pattern CHANGED_BY_COPYING =
+      Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]| {2}|^ | $");
 
   /** An event key in a listing, with the id of its event or stored message. */
   private record Cell(Map<String, Object> row, String column, String key, String id) {}
@@ -27,6 +30,7 @@ final class ListedKeys {
 
   /** Replaces each key that would not select its event with an id that does. */
   static void spell(
+      SqlFile file,
       List<Map<String, Object>> rows,
       NamedParameterJdbcTemplate jdbc,
       MapSqlParameterSource settings) {
@@ -38,13 +42,22 @@ final class ListedKeys {
         if (row.containsKey("stored_id")) {
           // search repeats the key as the event's name.
           cells.add(new Cell(row, "name", key, id));
+          row.put(TITLE, key);
         }
       }
       if (row.get("waits_for_event_key") instanceof String key) {
         cells.add(new Cell(row, "waits_for_event_key", key, "" + row.get("waits_for")));
       }
-      if (row.get("key") instanceof String key && !canBeCopied(key) && id.matches("\\d+")) {
+      if (row.get("key") instanceof String key
+          && (!canBeCopied(key) || key.contains(","))
+          && id.matches("\\d+")) {
         row.put("key", "stored:" + id);
+      }
+      for (String column : List.of("id", "stored_id", "dead_letter", "waits_for")) {
+        if (row.get(column) instanceof Number
+            || (file.name().equals("failure-group") && column.equals("id") && id.matches("\\d+"))) {
+          row.put(column, "stored:" + row.get(column));
+        }
       }
     }
     // A user who may not look up ids can run no repair either.
@@ -65,6 +78,6 @@ final class ListedKeys {
   }
 
   private static boolean canBeCopied(String key) {
-    return Argument.clean("ids", key).equals(key) && !CHANGED_BY_COPYING.matcher(key).find();
+    return !CHANGED_BY_COPYING.matcher(key).find();
   }
 }

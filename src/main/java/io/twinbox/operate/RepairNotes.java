@@ -1,9 +1,12 @@
 package io.twinbox.operate;
 
+import com.google.common.collect.Iterables;
 import io.twinbox.database.SqlResources;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -51,6 +54,9 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     boolean skipped = !notes.isEmpty();
     notes.addAll(
         jdbc.queryForList(SqlResources.read("sql/call/discarded.sql"), Map.of(), String.class));
+    notes.addAll(
+        jdbc.queryForList(
+            SqlResources.read("sql/commands/shared/paused.sql"), Map.of(), String.class));
     boolean missed =
         skipped
             && !changed
@@ -129,18 +135,56 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
         lines.add("Skipped %s: %s.".formatted(id, why));
         continue;
       }
-      // The prefix "event:" keeps an event's id from being mistaken for a stored message's id.
-      String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
-      String event = SqlResources.read("sql/operations/event.sql");
-      for (Map<String, Object> row : jdbc.queryForList(event, parameters.addValue("ids", asked))) {
-        StateName.IN_EVENT.forEach(name -> name.applyTo(row));
-        lines.add("Skipped %s: %s.".formatted(id, row.get(part)));
-      }
+      lines.add("Skipped %s: %s.".formatted(name(jdbc, id), state(jdbc, parameters, part, id)));
     }
     if (more > 0) {
       lines.add("Skipped %d more.".formatted(more));
     }
     return lines;
+  }
+
+  /** Says why a commit leaves out what has changed since its dry run. */
+  static List<String> overtaken(
+      NamedParameterJdbcTemplate jdbc,
+      MapSqlParameterSource parameters,
+      Repair dryRun,
+      Set<String> ids) {
+    List<String> lines = new ArrayList<>();
+    String part = dryRun.action().startsWith("outbox") ? "outbox" : "inbox";
+    for (String id : Iterables.limit(ids, 10)) {
+      String name = dryRun.action().equals("resume") ? "The pause" : dryRun.nameOf(id);
+      String now =
+          id.startsWith("stored:") || part.equals("outbox")
+              ? " Its state is now: %s."
+                  .formatted(state(jdbc, parameters, part, id.toUpperCase(Locale.ROOT)))
+              : "";
+      lines.add("%s has changed since the dry run, so it was left alone.%s".formatted(name, now));
+    }
+    if (ids.size() > 10) {
+      lines.add("%d more have changed, and were left alone.".formatted(ids.size() - 10));
+    }
+    return lines;
+  }
+
+  /** Puts the event key or the message key in front of an id that Twinbox has made. */
+  private static String name(NamedParameterJdbcTemplate jdbc, String id) {
+    String key =
+        jdbc.queryForObject(
+            SqlResources.read("sql/commands/shared/key.sql"), Map.of("id", id), String.class);
+    return key == null ? id : "%s (%s)".formatted(key, id);
+  }
+
+  private static Object state(
+      NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, String part, String id) {
+    // The prefix "event:" keeps an event's key from being mistaken for a stored message's id.
+    String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
+
+    Map<String, Object> row =
+        jdbc.queryForList(
+                SqlResources.read("sql/operations/event.sql"), parameters.addValue("ids", asked))
+            .get(0);
+    StateName.IN_EVENT.forEach(name -> name.applyTo(row));
+    return row.get(part);
   }
 
   private static List<String> disambiguate(

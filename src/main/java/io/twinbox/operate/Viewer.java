@@ -32,10 +32,7 @@ final class Viewer {
 
   /** Returns whether a read-only user is asking to change data or to see a payload. */
   static boolean isRefused(SqlFile operation) {
-    return isCurrentUser()
-        && (AUDITED.matcher(operation.sql()).find()
-            || operation.fields().stream()
-                .anyMatch(field -> field.name().equals("reason") && field.required()));
+    return isCurrentUser() && (AUDITED.matcher(operation.sql()).find() || operation.isRepair());
   }
 
   /** Runs an operation. Read-only users get a read-only transaction, in case the SQL writes. */

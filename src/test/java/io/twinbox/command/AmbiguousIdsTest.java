@@ -250,11 +250,11 @@ class AmbiguousIdsTest extends CommandTestBase {
     repair("inbox-discard --ids=stored:1");
     repair("inbox-replay --ids=stored:1,event:1");
     assertThat(err.toString())
-        .contains("Skipped stored:1: discarded.", "Skipped event:1: not received.");
+        .contains("Skipped 3 (stored:1): discarded.", "Skipped event:1: not received.");
 
     jdbc.execute("DELETE FROM produce_watermark");
     repair("outbox-discard --ids=2");
-    assertThat(err.toString()).contains("Skipped %s: published".formatted(order(2)));
+    assertThat(err.toString()).contains("Skipped 2 (%s): published".formatted(order(2)));
   }
 
   @Test
@@ -273,21 +273,22 @@ class AmbiguousIdsTest extends CommandTestBase {
             deadLetter("shop", keys.get(3)),
             deadLetter("service", keys.get(4)),
             // Typed into --ids, each of these keys selects other events.
-            deadLetter("refunds", "S-1"),
+            deadLetter("refunds", "A"),
             deadLetter("credits", "6"),
             deadLetter("service", "A,S-1"),
-            deadLetter("service", "6;7"));
+            deadLetter("service", "6  7"));
     jdbc.execute("UPDATE pubsub_outbox_queue SET due_at = 'infinity' WHERE topic_name = 'orders'");
     topicFile("topic.properties", "twinbox.source=shop");
     useMaintainRole();
     List<String> names = new ArrayList<>(keys);
+    names.set(4, events.get(4));
     names.addAll(List.of(events.get(5), "event:6", events.get(7), events.get(8)));
 
     assertThat(shown("inbox-dead", "event_key")).isEqualTo(names);
-    assertThat(rows("inbox-dead", "event_key")).endsWith("S-1", "6", "A,S-1", "6;7");
+    assertThat(rows("inbox-dead", "event_key")).endsWith("A", "6", "A,S-1", "6  7");
     assertThat(shown("outbox-dead", "event_key")).isEqualTo(names);
     assertThat(shown("failures", "event_key")).hasSameElementsAs(names);
-    assertThat(shown("search --for=S-1", "name")).containsExactly("S-1", events.get(5));
+    assertThat(shown("search --for=event:A", "name")).containsExactly(events.get(4), events.get(5));
 
     List<String> stored = rows("inbox-dead", "id");
     for (int i = 0; i < events.size(); i++) {

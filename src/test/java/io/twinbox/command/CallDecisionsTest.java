@@ -177,7 +177,8 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
 
   private String outcomes(String way) {
     List<String> ids = IntStream.rangeClosed(1, STATES.size()).mapToObj(Integer::toString).toList();
-    String command = way.replace("IDS", String.join(",", ids));
+    String prefix = way.startsWith("SELECT") ? "" : "stored:";
+    String command = way.replace("IDS", prefix + String.join("," + prefix, ids));
     if (way.startsWith("SELECT")) {
       jdbc.execute("BEGIN; SET LOCAL ROLE restorer; %s; COMMIT".formatted(command));
     } else {
@@ -187,7 +188,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
                 .map(
                     word ->
                         word.replace('~', ' ')
-                            .replace("EACH", id)
+                            .replace("EACH", prefix + id)
                             .replace("DIR", topicDir.toString()))
                 .toArray(String[]::new));
       }
@@ -195,6 +196,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
     String outcomes = jdbc.queryForObject(READ_OUTCOMES, String.class);
     jdbc.execute(
         """
+        TRUNCATE twinbox_audit;
         UPDATE transactional_inbox_dead_letter SET replay = false, discarded_at = NULL;
         DELETE FROM transactional_inbox WHERE idempotency_key <> 'first';
         DELETE FROM transactional_inbox_call;

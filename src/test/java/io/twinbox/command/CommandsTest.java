@@ -86,23 +86,23 @@ class CommandsTest extends CommandTestBase {
         """);
 
     for (String key : List.of("mistyped", "right")) {
-      assertThat(run("inbox-assign-key", "--id=1", "--key", key, "--reason=INC-7", "--yes"))
+      assertThat(run("inbox-assign-key", "--id=stored:1", "--key", key, "--reason=INC-7", "--yes"))
           .isZero();
       assertThat(out).hasToString("assigned%n1%n".formatted());
     }
-    assertThat(run("inbox-assign-key", "--id=2", "--key=another", "--reason=INC-7", "--yes"))
+    assertThat(run("inbox-assign-key", "--id=stored:2", "--key=another", "--reason=INC-7", "--yes"))
         .isZero();
     assertThat(out).hasToString("assigned%n0%n".formatted());
 
     jdbc.execute("INSERT INTO transactional_inbox VALUES ('ledger', 'applied')");
-    assertThat(run("inbox-assign-key", "--id=1", "--key=applied", "--reason=INC-7", "--yes"))
+    assertThat(run("inbox-assign-key", "--id=stored:1", "--key=applied", "--reason=INC-7", "--yes"))
         .isZero();
     assertThat(out).hasToString("assigned%n0%n".formatted());
 
     assertThat(jdbc.queryForList("SELECT key FROM inbox_dead ORDER BY id", String.class))
         .containsExactly("right", "its own");
-    run("audit", "--id=1");
-    assertThat(out.toString()).contains("1, mistyped", "1, right");
+    run("audit", "--id=stored:1");
+    assertThat(out.toString()).contains("mistyped", "right");
   }
 
   @Test
@@ -165,16 +165,21 @@ class CommandsTest extends CommandTestBase {
         .contains("outbox: unpublished, and waits for %s of the same".formatted(dead));
     assertThat(event("INV-1")).contains("outbox: not in this database\ninbox: applied\n");
     assertThat(event("INV-2"))
-        .contains("inbox: dead letter whose call may have been made. Look at", "dead_letter: 1");
-    assertThat(event("2"))
-        .contains("inbox: held back by an earlier message of", "dead_letter: 2\n", "waits_for: 1");
+        .contains(
+            "inbox: dead letter whose call may have been made. Look at", "dead_letter: stored:1");
+    assertThat(event("stored:2"))
+        .contains(
+            "inbox: held back by an earlier message of",
+            "dead_letter: stored:2\n",
+            "waits_for: stored:1");
     jdbc.execute(
         "UPDATE pubsub_outbox_queue SET due_at = now() + interval '1 minute', attempts = 1");
     assertThat(event(dead)).contains("outbox: failing. Pub/Sub has rejected it, and it will be");
     jdbc.execute(
         "UPDATE transactional_inbox_dead_letter SET due_at = now() + interval '1 minute', attempts = 1, failures = 1");
-    assertThat(event("2")).contains("inbox: failing, and will be tried again");
-    assertThat(rows("event --ids=2", "inbox")).containsExactly("failed, will be tried again");
+    assertThat(event("stored:2")).contains("inbox: failing, and will be tried again");
+    assertThat(rows("event --ids=stored:2", "inbox"))
+        .containsExactly("failed, will be tried again");
     assertThat(event("INV-9"))
         .isEqualTo(
             """
@@ -209,24 +214,40 @@ class CommandsTest extends CommandTestBase {
 
     for (String[] repair :
         new String[][] {
-          {"call-answer --answer=a --id=1", "1", ""},
-          {"call-answer --answer=a --id=5", "0", "use --consumer=charges."},
-          {"call-answer --answer=a --id=3", "1", ""},
+          {"call-answer --answer=a --id=stored:1", "1", ""},
+          {"call-answer --answer=a --id=stored:5", "0", "use --consumer=charges."},
+          {"call-answer --answer=a --id=stored:3", "1", ""},
           {
-            "call-never-made --ids=2,3",
+            "call-never-made --ids=stored:2,stored:3",
             "1",
-            "Skipped 3: dead letter whose call was made, so look at the service before"
+            "Skipped answered (stored:3): dead letter whose call was made, so look at the service before"
           },
-          {"call-repeat", "1", "Skipped 2: dead letter whose call may have been made. Look at"},
-          {"inbox-replay", "3", "Skipped 4: dead letter without a key. Run inbox-assign-key"},
           {
-            "inbox-replay --ids=1,5", "1", "or inbox-discard. To repair it, use --consumer=charges."
+            "call-repeat",
+            "1",
+            "Skipped unknown (stored:2): dead letter whose call may have been made. Look at"
+          },
+          {
+            "inbox-replay", "3", "Skipped stored:4: dead letter without a key. Run inbox-assign-key"
+          },
+          {
+            "inbox-replay --ids=stored:1,stored:5",
+            "1",
+            "or inbox-discard. To repair it, use --consumer=charges."
           },
           {"inbox-replay --error-like=x", "0", none},
           {"inbox-assign-key --key=applied", "0", "if its event is applied, inbox-discard."},
-          {"inbox-discard --ids=1,9", "1", "Skipped 9: not stored. It has been applied, or"},
-          {"inbox-discard --ids=1,2", "2", "The call may have been made for 1 message. A disc"},
-          {"inbox-discard --ids=3", "1", "The call was made for 1 message. A discarded"},
+          {
+            "inbox-discard --ids=stored:1,stored:9",
+            "1",
+            "Skipped 9: not stored. It has been applied, or"
+          },
+          {
+            "inbox-discard --ids=stored:1,stored:2",
+            "2",
+            "The call may have been made for 1 message. A disc"
+          },
+          {"inbox-discard --ids=stored:3", "1", "The call was made for 1 message. A discarded"},
           {"outbox-replay", "0", none},
           {
             "outbox-replay --ids=" + waits,
@@ -238,7 +259,7 @@ class CommandsTest extends CommandTestBase {
           {"outbox-republish --ids=" + waits, "0", "waits for dispatch to publish it to orders."},
           {"produce-clear-rejects", "0", none},
         }) {
-      boolean findsNothing = repair[0].endsWith("--id=5") || repair[2].equals(unknown);
+      boolean findsNothing = repair[0].endsWith("--id=stored:5") || repair[2].equals(unknown);
       assertThat(run((repair[0] + " --reason=why").split(" "))).isEqualTo(findsNothing ? 1 : 0);
       assertThat(out.toString().strip())
           .as(repair[0])
@@ -246,7 +267,8 @@ class CommandsTest extends CommandTestBase {
       assertThat(err.toString()).as(repair[0]).contains(repair[2]);
     }
     assertThat(run("call-repeat", "--reason=why", "--json")).isZero();
-    assertThat(out.toString()).contains("\"requested\" : 1,", "\"notes\" : [ \"Skipped 2: ");
+    assertThat(out.toString())
+        .contains("\"requested\" : 1,", "\"notes\" : [ \"Skipped unknown (stored:2): ");
 
     settings.put("twinbox.consumer", "");
     run("inbox-replay", "--reason=why");
@@ -265,7 +287,7 @@ class CommandsTest extends CommandTestBase {
   }
 
   @Test
-  void rejectedRowsAreForgottenButTheirKeysAreAudited() {
+  void rejectedRowsAreForgottenButTheAuditTrailFindsThemByTheirKeys() {
     jdbc.execute(
         """
         INSERT INTO produce_reject (id, topic_name, source, event_key, reason)
@@ -296,7 +318,7 @@ class CommandsTest extends CommandTestBase {
         "outbox-replay --reason a --reason b | option '--reason' (VALUE) should be specified only once. See",
         "outbox-replay --reason why --ids= | --ids is empty: leave it out or give a value. See",
         "outbox-dead --limits=3 | Unknown option: '--limits=3'. Did you mean --limit?",
-        "outbox-dead --limit many | invalid input syntax for type bigint: \"many\"",
+        "outbox-dead --limit many | 'many' is not a valid value for limit.",
         "produce-runs -y | Unknown option: '-y'. Did you mean --yes?",
         "reconcile --since yesterday | Invalid value for option '--from': 'yesterday' is not a time such as 2026-01-01T00:00:00Z. See",
         "reconcile --from 2026-01-02 --until 2026-01-01 | --until must be later than --from. See",

@@ -89,7 +89,7 @@ class EraseTest extends CommandTestBase {
     store("ledger", applied);
     store("ledger", stored);
     store("charges", stored);
-    repair("inbox-discard --ids=" + store("ledger", "discarded"));
+    repair("inbox-discard --ids=stored:" + store("ledger", "discarded"));
     store("ledger", "evt_1");
     String ids =
         String.join(
@@ -101,8 +101,8 @@ class EraseTest extends CommandTestBase {
             rejected,
             "discarded",
             "evt_1",
-            store("ledger", null),
-            store("ledger", "by its id"));
+            "stored:" + store("ledger", null),
+            "stored:" + store("ledger", "by its id"));
     assertThat(tablesWithHerName()).hasSize(6);
 
     assertThat(repair("erase --ids=" + ids).lines().skip(1))
@@ -305,15 +305,16 @@ class EraseTest extends CommandTestBase {
     store("refunds-ledger", null);
     jdbc.update("UPDATE transactional_inbox_dead_letter SET due_at = NULL WHERE id = 1");
 
-    assertThat(commit("erase --ids=%s,%s,1".formatted(event, elsewhere))).isOne();
+    assertThat(commit("erase --ids=%s,%s,stored:1".formatted(event, elsewhere))).isOne();
     assertThat(out.toString().replaceAll(" +", " "))
         .contains(
             "skipped: belongs to the topic refunds",
             "skipped: belongs to the consumer refunds-ledger",
             "1 skipped: no stored message of the consumer 'ledger'");
     assertThat(commit("outbox-discard --ids=" + event)).isOne();
-    assertThat(err.toString()).contains("Skipped " + event, "--topic=refunds");
-    for (String repair : List.of("inbox-discard --ids=1", "inbox-assign-key --ids=2 --key=a")) {
+    assertThat(err.toString()).contains("Skipped 1 (" + event, "--topic=refunds");
+    for (String repair :
+        List.of("inbox-discard --ids=stored:1", "inbox-assign-key --ids=stored:2 --key=a")) {
       assertThat(commit(repair)).isOne();
       assertThat(err.toString()).contains("Skipped", "--consumer=refunds-ledger");
     }

@@ -77,7 +77,7 @@ class ReconcileCommandTest extends TwinboxTest {
                     These messages have failed too often.
                     e9
                     To repair them, run:
-                    java -jar twinbox.jar inbox-replay --reason=reconcile --ids=1
+                    java -jar twinbox.jar inbox-replay --reason=reconcile --ids=stored:1
       This result is not final: 4 of the events are not applied yet, and may turn out to be lost. Run reconcile again later.
 
       Result: Some of the events above need repair.

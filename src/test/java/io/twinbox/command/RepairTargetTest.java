@@ -149,11 +149,11 @@ class RepairTargetTest extends CommandTestBase {
     repair("outbox-discard --ids=" + event);
     repair("inbox-replay");
     repair("call-answer --answer=a --id=E1,E2");
-    for (String id : List.of("1", "E1", group)) {
+    for (String id : List.of("stored:1", "E1", group)) {
       repair("inbox-replay --ids=" + id);
     }
     assertThat(err.toString()).contains("this group is empty");
-    for (String id : List.of("2", "E2", event, "group-0123456789ab")) {
+    for (String id : List.of("stored:2", "E2", event, "group-0123456789ab")) {
       assertThat(commit("inbox-discard --ids=" + id)).as(id).isOne();
     }
   }
@@ -195,7 +195,7 @@ class RepairTargetTest extends CommandTestBase {
 
     assertThat(run("reconcile", topicDir.resolve("topics").toString())).isOne();
 
-    String command = "--consumer=ledger inbox-replay --reason=reconcile --ids=1";
+    String command = "--consumer=ledger inbox-replay --reason=reconcile --ids=stored:1";
     assertThat(out.toString()).contains(" java -jar twinbox.jar %s\n".formatted(command));
 
     // Outside the project, the suggested repair command must include the consumer's path, because

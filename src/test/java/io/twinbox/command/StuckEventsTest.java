@@ -142,7 +142,7 @@ class StuckEventsTest extends CommandTestBase {
     jdbc.execute(
         "UPDATE transactional_inbox_dead_letter SET idempotency_key = 'own/key' WHERE id = 7");
 
-    for (String id : List.of("7", "own/key", "E-7", id(7), id(7).toUpperCase(Locale.ROOT))) {
+    for (String id : List.of("stored:7", "own/key", "E-7", id(7), id(7).toUpperCase(Locale.ROOT))) {
       assertThat(rows("inbox-replay --reason=why --ids=" + id, "requested")).containsExactly("1");
       assertThat(rows("inbox-discard --reason=why --ids=" + id, "discarded")).containsExactly("1");
     }
@@ -169,18 +169,21 @@ class StuckEventsTest extends CommandTestBase {
         """);
 
     assertThat(rows("inbox-replay --reason=why", "requested")).containsExactly("201");
-    assertThat(rows("inbox-replay --reason=why --ids=1,2", "requested")).containsExactly("1");
-    assertThat(out.toString()).contains("Skipped 2: its call is in flight");
+    assertThat(rows("inbox-replay --reason=why --ids=stored:1,stored:2", "requested"))
+        .containsExactly("1");
+    assertThat(out.toString()).contains("Skipped E-2 (stored:2): its call is in flight");
   }
 
   @Test
   void theOutcomeOfAReplayCanBeAwaited() throws Exception {
-    assertThat(run("inbox-replay", "--ids=1", "--reason=why", "--yes", "--wait=0")).isEqualTo(4);
+    assertThat(run("inbox-replay", "--ids=stored:1", "--reason=why", "--yes", "--wait=0"))
+        .isEqualTo(4);
     assertThat(err.toString()).contains("outcome --repair=1");
 
     CompletableFuture<Integer> exit =
         CompletableFuture.supplyAsync(
-            () -> run("inbox-replay", "--ids=2,3", "--reason=why", "--yes", "--wait"));
+            () ->
+                run("inbox-replay", "--ids=stored:2,stored:3", "--reason=why", "--yes", "--wait"));
     eventually().until(() -> count("inbox_dead WHERE replay") == 3);
     jdbc.execute(
         """
@@ -231,7 +234,7 @@ class StuckEventsTest extends CommandTestBase {
             id(290) + " mail not received null");
     run("search", "--for=E-290");
     assertThat(out.toString()).containsPattern("held back +E-182 ");
-    for (String id : List.of("E-182", "182", id(182))) {
+    for (String id : List.of("E-182", "stored:182", id(182))) {
       assertThat(rows("search --for=" + id, "event")).containsExactly(id(182), id(182));
     }
     assertThat(rows("search --for=evt_1", "consumer", "state")).containsExactly("mail applied");
@@ -249,7 +252,7 @@ class StuckEventsTest extends CommandTestBase {
         INSERT INTO transactional_inbox_consumer VALUES ('ledger', 'a', now()), ('mail', 'b', now() - interval '1 hour');
         UPDATE transactional_inbox_consumer SET began_at = now() - interval '1 day'
         """);
-    repair("inbox-discard --ids=1");
+    repair("inbox-discard --ids=stored:1");
 
     assertThat(rows("overview", "step", "name", "state", "count", "health"))
         .containsExactly(
@@ -264,11 +267,11 @@ class StuckEventsTest extends CommandTestBase {
         .hasSize(90)
         .filteredOn(row -> !row.endsWith(" 0"))
         .containsExactly("published orders 311");
-    repair("erase --ids=2");
+    repair("erase --ids=stored:2");
     assertThat(rows("per-minute", "what", "events"))
         .filteredOn(row -> row.startsWith("applied"))
         .containsOnly("applied 0");
-    assertThat(rows("audit --ids=2", "action")).containsExactly("erase");
+    assertThat(rows("audit --ids=stored:2", "action")).containsExactly("erase");
     assertThat(rows("search --for=O-900", "state", "waits_for"))
         .containsOnly("dead in the outbox null", "waiting in the outbox " + dead);
     assertThat(rows("reconcile --from=2000-01-01", "state", "events"))
@@ -341,7 +344,7 @@ class StuckEventsTest extends CommandTestBase {
     jdbc.update(
         "INSERT INTO transactional_inbox_call (consumer, idempotency_key) VALUES ('ledger', ?)",
         id(1));
-    repair("inbox-discard --ids=1,2");
+    repair("inbox-discard --ids=stored:1,stored:2");
 
     assertThat(rows("status", "state", "count")).contains("discarded after a call 1");
     assertThat(rows("reconcile --from=2000-01-01", "state", "events"))
@@ -386,7 +389,7 @@ class StuckEventsTest extends CommandTestBase {
     settings.put("twinbox.operate.show-payloads", "true");
     jdbc.execute("UPDATE transactional_inbox_dead_letter SET payload = '\\xff00' WHERE id = 6");
     assertThat(rows("payload --id=E-5", "payload")).containsExactly("event 5");
-    assertThat(rows("payload --id=6", "payload")).containsExactly("\\xff00");
+    assertThat(rows("payload --id=stored:6", "payload")).containsExactly("\\xff00");
     assertThat(rows("audit", "action", "ids"))
         .containsExactly("payload " + id(6), "payload " + id(5));
 

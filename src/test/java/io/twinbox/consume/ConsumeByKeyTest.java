@@ -77,7 +77,7 @@ class ConsumeByKeyTest extends TwinboxTest {
     assertThat(inbox("closed:1")).isEqualTo("dead letter. Run inbox-replay or inbox-discard");
 
     assertThat(run("inbox-assign-key", Map.of("reason", "test")).get("assigned")).hasToString("1");
-    run("inbox-assign-key", Map.of("ids", "3", "key", "closed:9", "reason", "test"));
+    run("inbox-assign-key", Map.of("ids", "stored:3", "key", "closed:9", "reason", "test"));
     run("inbox-replay", Map.of("reason", "test"));
     eventually()
         .untilAsserted(

@@ -13,10 +13,14 @@ import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
@@ -44,6 +49,13 @@ class ConsoleInBrowserTest extends TwinboxTest {
 
   /** Detects unescaped HTML: if a page rendered this tag, the browser would log a missing image. */
   private static final String MARKUP = "<img src=missing>";
+
+  private static final String DEAD_LETTERS =
+      """
+      WITH event AS (SELECT key, CAST(outbox_put('orders', 'x', event_key => key) AS text) AS id FROM unnest(CAST(? AS text[])) AS key)
+      INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, failures, due_at, reason)
+      SELECT 'ledger', id, id, 'x', json_build_object('outbox_id', id), 10, 10, 'infinity', replace(?, '#', translate(key, '0123456789', 'abcdefghij')) FROM event
+      """;
 
   private ChromeDriver browser;
 
@@ -161,6 +173,115 @@ class ConsoleInBrowserTest extends TwinboxTest {
     }
   }
 
+  @Test
+  void twoOperatorsWhoseDialogsOvertakeEachOtherChangeOnlyWhatTheyHaveSeen() throws SQLException {
+    browser = Chromium.start();
+    jdbc.execute(
+        "INSERT INTO transactional_inbox_consumer (consumer, subscription) VALUES ('ledger', 's')");
+    jdbc.update(
+        DEAD_LETTERS, new String[] {"2028 0012", "ACME, Inc./2026-01", "INV-3"}, "No account");
+    try (TwinboxProcess twinbox =
+        configure(TwinboxProcess.classes("operators"), "maintain")
+            .with("SERVER_ADDRESS", "127.0.0.1", "TWINBOX_OPERATE_LOGIN_REQUIRED", "false")
+            .start()) {
+      String console =
+          "http://127.0.0.1:%d/actuator/hawtio/twinbox/".formatted(twinbox.ready().port());
+      browser.get(console + "overview");
+      String first = browser.getWindowHandle();
+      browser.switchTo().newWindow(WindowType.WINDOW).get(console + "overview");
+      String second = browser.getWindowHandle();
+
+      discardWhileTheOtherReplays(first, second);
+      resumeWhileTheOtherPauses(first, second);
+      reachEveryGroupAndRepair();
+      assertThat(errors()).isEmpty();
+    } finally {
+      browser.quit();
+    }
+  }
+
+  private void discardWhileTheOtherReplays(String first, String second) throws SQLException {
+    browser.switchTo().window(first);
+    press("Failures");
+    press("No account");
+    press("Discard all 3");
+    see("This would discard 3 messages", "2028 0012ledgerstored:1");
+    find(By.id("twinbox-reason")).sendKeys(" ", Keys.ENTER);
+
+    browser.switchTo().window(second);
+    press("Events");
+    find(By.cssSelector(".twinbox input")).sendKeys("ACME, Inc./2026-01", Keys.ENTER);
+    assertThat(find(By.cssSelector(".twinbox h2 code")).getText()).isEqualTo("ACME, Inc./2026-01");
+    press("Replay 1 message");
+    find(By.id("twinbox-reason")).sendKeys("INC-8", Keys.ENTER);
+    see("1 message will be tried again");
+    press("Close");
+
+    browser.switchTo().window(first);
+    try (Connection blocker = jdbc.getDataSource().getConnection();
+        Statement statement = blocker.createStatement()) {
+      statement.execute("BEGIN; SELECT FROM transactional_inbox_dead_letter FOR UPDATE");
+      find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
+      see("This can no longer be cancelled");
+      find(By.id("twinbox-reason")).sendKeys(Keys.ESCAPE);
+      assertThat(find(By.xpath("//button[. = 'Cancel']")).isEnabled()).isFalse();
+      statement.execute("COMMIT");
+    }
+    see(
+        "Committed: 2 discarded",
+        "ACME, Inc./2026-01 has changed since the dry run, so it was left alone");
+    assertThat(count("inbox_message WHERE state <> 'discarded' AND id = 2")).isOne();
+    press("Close");
+  }
+
+  private void resumeWhileTheOtherPauses(String first, String second) {
+    for (String window : List.of(second, first)) {
+      browser.switchTo().window(window);
+      press("Overview");
+      find(By.cssSelector("[aria-label='Pause ledger']")).sendKeys(Keys.ENTER);
+      see("This would pause ledger");
+    }
+    commit("Paused by postgres/");
+    find(By.cssSelector("[aria-label='Resume ledger']")).sendKeys(Keys.ENTER);
+    see("This would resume ledger");
+
+    browser.switchTo().window(second);
+    find(By.id("twinbox-reason")).sendKeys("wrong prices", Keys.ENTER);
+    see("ledger has been paused since", "also by postgres/");
+
+    browser.switchTo().window(first);
+    find(By.id("twinbox-reason")).sendKeys("fixed", Keys.ENTER);
+    see("Nothing was changed", "The pause has changed since the dry run");
+    assertThat(count("twinbox_pause")).isOne();
+    press("Close");
+  }
+
+  private void reachEveryGroupAndRepair() {
+    String[] keys = IntStream.range(1000, 1220).mapToObj(i -> "cus_" + i).toArray(String[]::new);
+    jdbc.update(DEAD_LETTERS, keys, "Unknown customer #");
+    jdbc.execute(
+        "SELECT twinbox_audit_add('payload', 'Viewed', ARRAY['row']) FROM generate_series(1, 120)");
+
+    press("Failures");
+    see("1 to 50 of 221");
+    for (int next = 51; next < 221; next += 50) {
+      press("Next");
+      see(next + " to ");
+    }
+    see("201 to 221 of 221");
+    find(By.cssSelector(".twinbox-pages input")).sendKeys("cus_1219", Keys.ENTER);
+    press("Unknown customer cus_bcbj");
+    see("1 message in ledger", "cus_1219");
+    jdbc.execute(
+        "UPDATE transactional_inbox_dead_letter SET due_at = now() + interval '1 hour' WHERE reason LIKE '%cus_bcbj'");
+    see("It has moved here", "failing");
+
+    press("Audit trail");
+    see("1 to 50 of 124");
+    find(By.cssSelector(".twinbox-pages input")).sendKeys("2028 0012", Keys.ENTER);
+    see("inbox_discardShow the outcomeledgerINC-72028 0012; INV-3");
+  }
+
   /** Stores 3 dead letters that still fail, 200 that would succeed, and 108 held-back messages. */
   private void storeIncident() {
     jdbc.update(
@@ -200,7 +321,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
   private void repairTheGroups() {
     press("Failures");
     press("no account for C-");
-    see("200 messages in ledger, holding back 108 more", "100 of 200");
+    see("200 messages in ledger, holding back 108 more", "1 to 50 of 200");
     press("Replay all 200");
     see("This would replay 200 messages");
     assertThat(count("twinbox_audit WHERE action = 'inbox_replay'")).isZero();

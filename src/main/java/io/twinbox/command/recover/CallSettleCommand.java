@@ -7,7 +7,6 @@ import io.twinbox.command.cli.Selection;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.command.cli.Target;
 import io.twinbox.database.SqlResources;
-import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlOperations;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -126,7 +125,7 @@ public final class CallSettleCommand implements Callable<Integer> {
     MapSqlParameterSource parameters =
         SqlOperations.settings(environment)
             .addValue("others", others)
-            .addValue("ids", Argument.clean("ids", ids), Types.VARCHAR)
+            .addValue("ids", ids, Types.VARCHAR)
             .addValue("suffixes", suffixes)
             .addValue("foreign", foreign)
             .addValue("since", completeSince, Types.OTHER)

@@ -159,8 +159,8 @@ class OpenCallsTest extends TwinboxTest {
     }
 
     operate("call-repeat", Map.of("reason", "INC-1"));
-    operate("call-answer", Map.of("id", "" + made, "answer", "found", "reason", "INC-2"));
-    operate("call-never-made", Map.of("ids", "" + neverMade, "reason", "INC-3"));
+    operate("call-answer", Map.of("id", "stored:" + made, "answer", "found", "reason", "INC-2"));
+    operate("call-never-made", Map.of("ids", "stored:" + neverMade, "reason", "INC-3"));
 
     assertThat(begin("refused")).returns("refused/2", CallRecord::key);
     assertThat(begin("made")).returns("found", CallRecord::response);
@@ -182,7 +182,7 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(repeat.keptRows()).contains("first");
     end("E1", repeat, false);
 
-    operate("call-never-made", Map.of("ids", "" + id, "reason", "INC-3"));
+    operate("call-never-made", Map.of("ids", "stored:" + id, "reason", "INC-3"));
     CallRecord attempt = begin("E1");
     assertThat(attempt.keptRows()).isNull();
     keep(attempt, "changed");
@@ -445,7 +445,7 @@ class OpenCallsTest extends TwinboxTest {
             operator.queryForList(
                 "SELECT result FROM twinbox_erase('', '', 'ledger', 'attributes.outbox_id', ARRAY[?, 'fresh', 'called by 0.4.0'], 'test')",
                 String.class,
-                "" + id))
+                "stored:" + id))
         .hasSize(3)
         .allMatch(result -> result.startsWith("skipped: its call is in flight"));
     assertThat(count("transactional_inbox")).isZero();

@@ -1,0 +1,42 @@
+// A list that can be searched, and read page by page.
+import { useRows } from './api.js';
+import { React, h, ui } from './lib.js';
+import { empty, loaded, number } from './parts.js';
+
+/** @import {Answer, Row, Values} from './api.js' */
+
+const PAGE_SIZE = 50;
+
+/** @typedef {{answer: Answer, start: number, search: string, go(start: number, search: string): void}} Pages */
+
+/** @type {(operation: string, values?: Values, seconds?: number) => Pages} */
+export function usePages(operation, values = {}, seconds = 5) {
+  const [[start, search], setPlace] = React.useState(/** @type {[number, string]} */ ([0, '']));
+  const answer = useRows(operation, { ...values, limit: String(PAGE_SIZE), page_start: String(start), page_search: search }, seconds);
+  React.useEffect(() => {
+    // The list has become shorter, for example after a repair.
+    if (start > 0 && answer.result?.rows.length === 0) setPlace([0, search]);
+  }, [answer.result]);
+  return { answer, start, search, go: (...place) => setPlace(place) };
+}
+
+/** @param {{pages: Pages, hint: string, show(rows: Row[]): React.ReactNode, none: React.ReactNode}} props `none` is shown if the whole list is empty */
+export function Paged({ pages: { answer, start, search, go }, hint, show, none }) {
+  const [text, setText] = React.useState(search);
+  const total = answer.result?.total ?? 0;
+  if (answer.result && !total && !search && !answer.problem) return none;
+  return h('div', { className: 'twinbox-stack' },
+    h('div', { className: 'twinbox-row twinbox-pages' },
+      h(ui.SearchInput, {
+        value: text, placeholder: hint, 'aria-label': hint, onChange: (_, value) => setText(value), onSearch: (_, value) => go(0, value.trim()),
+        onClear: () => {
+          setText('');
+          go(0, '');
+        },
+      }),
+      total > PAGE_SIZE && h('div', { className: 'twinbox-row' },
+        h(ui.Button, { variant: 'secondary', isDisabled: start === 0, onClick: () => go(start - PAGE_SIZE, search) }, 'Previous'),
+        `${number(start + 1)} to ${number(Math.min(start + PAGE_SIZE, total))} of ${number(total)}`,
+        h(ui.Button, { variant: 'secondary', isDisabled: start + PAGE_SIZE >= total, onClick: () => go(start + PAGE_SIZE, search) }, 'Next'))),
+    loaded(answer, ({ rows }) => (rows.length ? show(rows) : empty('Nothing found', 'No row matches this search.'))));
+}
