@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.env.Environment;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
@@ -120,10 +122,11 @@ class DevCommandsTest implements LocalBackends {
     edit("orders/query.sql", LocalDate.now(ZoneOffset.UTC).toString(), "2026-01-01");
   }
 
-  @Test
-  void theStartDateOfTheGeneratedQueryHasToBeTheDayOnWhichItStarts() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"2025-12-01T00", "2026-01-01T08"})
+  void theGeneratedQueryHasToStartAtTheBeginningOfItsStartDate(String hour) throws IOException {
     initWithQuery();
-    edit("orders/topic.properties", "from=2026-01-01", "from=2025-12-01");
+    edit("orders/topic.properties", "from=2026-01-01T00", "from=" + hour);
 
     assertThat(run(1, "check DIR")).contains("query.sql has the start date 2026-01-01");
   }
