@@ -5,6 +5,10 @@ FROM pg_settings
 WHERE name IN ('fsync', 'synchronous_commit')
   AND setting = 'off'
 UNION ALL
+SELECT 'Handlers would run in REPEATABLE READ: they could miss a message that is stored or discarded at the same time',
+       'Remove spring.datasource.hikari.transaction-isolation, or set it to TRANSACTION_SERIALIZABLE.'
+WHERE current_setting('default_transaction_isolation') = 'repeatable read'
+UNION ALL
 SELECT 'transactional_inbox has no primary key: duplicates would be applied again',
        'Restore the key that V2__inbox.sql defines.'
 WHERE NOT EXISTS (

@@ -27,6 +27,9 @@ class DatabaseCheckTest extends TwinboxTest {
         .isInstanceOf(StartupException.class)
         .hasMessageStartingWith("synchronous_commit is off");
     assertThatThrownBy(() -> check("?autosave=always")).hasMessageContaining("autosave is on");
+    assertThatThrownBy(
+            () -> check("?options=-c%20default_transaction_isolation=repeatable%5C%20read"))
+        .hasMessageContaining("REPEATABLE READ");
 
     jdbc.execute("ALTER TABLE transactional_inbox DROP CONSTRAINT transactional_inbox_pkey");
     assertThatThrownBy(() -> check("")).hasMessageContaining("no primary key");
@@ -37,15 +40,13 @@ class DatabaseCheckTest extends TwinboxTest {
   void aStricterIsolationLevelOfTheDatabaseIsReported(CapturedOutput log) {
     try (HikariDataSource pool = new HikariDataSource()) {
       pool.setDataSource(
-          dataSource(databaseUrl + "?options=-c%20default_transaction_isolation=serializable"));
+          dataSource(
+              databaseUrl + "?options=-c%20default_transaction_isolation=repeatable%5C%20read"));
       pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
       new DatabaseCheck(new JdbcTemplate(pool));
     }
 
-    assertThat(log).contains("level is SERIALIZABLE, but handlers run in READ COMMITTED");
+    assertThat(log).contains("level is REPEATABLE READ, but handlers run in READ COMMITTED");
     assertThat(log).contains("hikari.transaction-isolation=TRANSACTION_SERIALIZABLE");
-
-    check("?options=-c%20default_transaction_isolation=repeatable%5C%20read");
-    assertThat(log).contains("REPEATABLE READ, which Twinbox does not support");
   }
 }
