@@ -123,5 +123,5 @@ for process in ${DATASET:+produce maintain recon}; do
     "GRANT \`roles/bigquery.dataViewer\` ON SCHEMA \`$PROJECT\`.\`$DATASET\` TO 'serviceAccount:$(account "$process")'"
 done
 
-[[ -z ${DATASET:-} ]] || echo "Tables with row-level security also need a policy for $TOPIC-produce, $TOPIC-recon and $TOPIC-maintain (docs/query.md)"
+[[ -z ${DATASET:-} ]] || echo "Tables with row-level security also need a policy for $TOPIC-produce, $TOPIC-recon and $TOPIC-maintain (docs/query-recipes.md)"
 echo "Next: the database roles (docs/deploy-variants.md)"
