@@ -13,8 +13,7 @@ import { React, jolokiaService } from './lib.js';
 /** @typedef {{result?: Result, problem?: Problem, at?: Date}} Answer */
 /** @typedef {{operation: string, ids: string, consumer: string, advice: string, holdsBack?: number, idempotencyKey?: string, asGroup?: boolean}} Repair */
 
-const NO_ANSWER = { title: 'Twinbox is not responding', text: 'Twinbox or its database is busy or has stopped, or your login has expired.' };
-const LOGGED_OUT = { title: 'Your login has expired', text: 'Reload the page to log in again.' };
+const NO_ANSWER = { title: 'Twinbox is not responding', text: 'Twinbox or its database is busy or has stopped.' };
 
 /** The pause between polls is this multiple of the last query's duration, so that an open tab puts little load on a large database. */
 const PAUSE_FACTOR = 50;
@@ -80,10 +79,13 @@ async function read(response, operation, unsure = '') {
     }
     return json.error ? { problem: { title: `${operation} failed`, text: json.error } } : { result: json, at: new Date() };
   } catch {
-    const problem = await fetch('user').then(({ status }) => (status === 401 ? LOGGED_OUT : NO_ANSWER), () => NO_ANSWER);
-    return { problem: { ...problem, text: `${problem.text}${unsure}` } };
+    await leaveIfLoggedOut();
+    return { problem: { ...NO_ANSWER, text: `${NO_ANSWER.text}${unsure}` } };
   }
 }
+
+/** Reloads the page if its session has ended. That leads to the login, and from there back to this page. */
+export const leaveIfLoggedOut = () => fetch('user').then(({ status }) => status === 401 && location.reload(), () => {});
 
 /** @type {(operation: string, values?: Values, seconds?: number) => Answer} */
 export const useRows = (operation, values = {}, seconds = 5) =>

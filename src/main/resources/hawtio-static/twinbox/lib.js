@@ -11,6 +11,7 @@ async function load(name) {
 /**
  * @typedef {object} Hawtio
  * @property {{addPlugin(plugin: object): void}} hawtio
+ * @property {{onLogout(listener: () => void): void}} eventService
  * @property {{execute(mbean: string, operation: string, args: unknown[]): Promise<string>, search(mbean: string): Promise<string[]>}} jolokiaService
  * @property {{getTree(): Promise<{find(filter: (node: TreeNode) => boolean): TreeNode | null}>}} workspace
  * @property {import('react').Context<{setSelectedNode(node: TreeNode | null): void}>} PluginNodeSelectionContext
@@ -20,7 +21,7 @@ async function load(name) {
  * @type {[typeof import('react'), typeof import('react-router-dom'), typeof import('@patternfly/react-core'),
  *   typeof import('@patternfly/react-table'), Hawtio]}
  */
-export const [React, router, ui, table, { hawtio, jolokiaService, workspace, PluginNodeSelectionContext }] = await Promise.all([
+export const [React, router, ui, table, { hawtio, eventService, jolokiaService, workspace, PluginNodeSelectionContext }] = await Promise.all([
   load('react'), load('react-router-dom'), load('@patternfly/react-core'), load('@patternfly/react-table'), load('@hawtio/react'),
 ]);
 

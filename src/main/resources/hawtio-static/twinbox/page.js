@@ -1,8 +1,8 @@
 // Registers Twinbox's console as a page in Hawtio, and renders its navigation.
-import { Console, describe, useOtherTopics, useRows } from './api.js';
+import { Console, describe, leaveIfLoggedOut, useOtherTopics, useRows } from './api.js';
 import { Events } from './events.js';
 import { Failures } from './failures.js';
-import { React, h, hawtio, router, ui } from './lib.js';
+import { React, eventService, h, hawtio, router, ui } from './lib.js';
 import { Audit, Operations } from './operations.js';
 import { Overview, worst } from './overview.js';
 import { number, stateLabel } from './parts.js';
@@ -15,6 +15,11 @@ let all = [];
 
 export function plugin() {
   document.head.append(Object.assign(document.createElement('link'), { rel: 'stylesheet', href: new URL('page.css', import.meta.url) }));
+  // A logout clears the other tabs at once. A tab that has missed it, or whose session has expired, finds out when it is shown again.
+  const tabs = new BroadcastChannel(document.baseURI);
+  eventService.onLogout(() => tabs.postMessage('logged out'));
+  tabs.onmessage = () => location.replace('../../login');
+  document.addEventListener('visibilitychange', () => document.hidden || leaveIfLoggedOut());
   hawtio.addPlugin({
     id: 'twinbox', title: 'Twinbox', path: '/twinbox', order: 1, component: Page,
     isActive: async () => (all = all.length ? all : await describe()).length > 0,

@@ -42,7 +42,7 @@ import org.springframework.web.servlet.resource.TransformedResource;
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 class Hawtio {
 
-  private static final String PATH = "/actuator/hawtio";
+  static final String PATH = "/actuator/hawtio";
   private static final String INDEX = "index.html";
 
   /** An empty endpoint that lets {@code management.endpoints.web.exposure} control Hawtio. */

@@ -6,7 +6,6 @@ import static org.springframework.web.util.HtmlUtils.htmlEscape;
 
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.StartupException;
-import jakarta.servlet.DispatcherType;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -105,8 +104,6 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
     http.authorizeHttpRequests(
         requests ->
             requests
-                .dispatcherTypeMatchers(DispatcherType.ERROR)
-                .permitAll()
                 .requestMatchers(GET, METRICS_AND_HEALTH)
                 .authenticated()
                 // Read-only users may use the JMX API, as Viewer.Restricted blocks writes.
@@ -125,7 +122,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
                 .userInfoEndpoint(
                     info -> info.oidcUserService(user -> people.admit(accounts.loadUser(user))))
                 .loginPage("/login")
-                .defaultSuccessUrl("/actuator/hawtio")
+                .successHandler(WebSecurity::openLink)
                 .failureHandler(this::failed)
                 .withObjectPostProcessor(
                     new ObjectPostProcessor<OAuth2AuthorizationRequestRedirectFilter>() {
@@ -141,10 +138,14 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
     http.addFilterBefore(new Pages(), LogoutFilter.class);
   }
 
+  static boolean asksForPage(HttpServletRequest request) {
+    return String.valueOf(request.getHeader(HttpHeaders.ACCEPT)).contains("text/html");
+  }
+
   private static void askToLogIn(
       HttpServletRequest request, HttpServletResponse response, AuthenticationException failure)
       throws IOException {
-    if (String.valueOf(request.getHeader(HttpHeaders.ACCEPT)).contains("text/html")) {
+    if (asksForPage(request)) {
       response.sendRedirect(request.getContextPath() + "/login");
       return;
     }
@@ -220,11 +221,10 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
         HttpServletRequest request, HttpServletResponse response, FilterChain chain)
         throws IOException, ServletException {
       Authentication login = SecurityContextHolder.getContext().getAuthentication();
-      OidcUser person =
-          login != null && login.getPrincipal() instanceof OidcUser user ? user : null;
-      if (person != null && person.getIssuedAt().plus(MAX_LOGIN_AGE).isBefore(Instant.now())) {
+      if (login != null
+          && login.getPrincipal() instanceof OidcUser person
+          && person.getIssuedAt().plus(MAX_LOGIN_AGE).isBefore(Instant.now())) {
         logOut(request, response);
-        person = null;
       }
       String path = request.getServletPath();
       if (path.equals("/login")) {
@@ -232,9 +232,6 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
       } else if (path.equals("/actuator/hawtio/auth/logout")) {
         logOut(request, response);
         page(request, response, 200, "You are logged out.");
-      } else if (path.equals("/actuator/hawtio/user") && person != null) {
-        response.setContentType("application/json");
-        response.getWriter().write('"' + person.getName() + '"');
       } else {
         chain.doFilter(request, response);
       }

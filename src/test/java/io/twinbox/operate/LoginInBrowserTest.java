@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
@@ -28,11 +30,7 @@ class LoginInBrowserTest extends TwinboxTest {
   @Test
   void crossSiteLoginWorksAndLoggingInToASecondConsoleKeepsTheFirstSession() throws Exception {
     browser = Chromium.start();
-    jdbc.execute(
-        """
-        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, failures, due_at, reason)
-        VALUES ('ledger', 'E-1', 1, 'an invoice', '{}', 10, 10, 'infinity', 'no account')
-        """);
+    storeDeadLetter();
     try (LocalIssuer issuer = new LocalIssuer();
         TwinboxProcess personal = PersonalLoginTest.withLogin(maintain(), issuer).start();
         TwinboxProcess shared =
@@ -72,12 +70,59 @@ class LoginInBrowserTest extends TwinboxTest {
           .filter(cookie -> cookie.getName().startsWith("JSESSIONID"))
           .forEach(browser.manage()::deleteCookie);
       click("Failures");
-      see("Your login has expired");
-      browser.navigate().refresh();
       see("Log in with Acme");
     } finally {
       browser.quit();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLoginKeepsItsLinkAndALogoutClearsEveryTab(boolean personal) throws Exception {
+    browser = Chromium.start();
+    storeDeadLetter();
+    try (LocalIssuer issuer = new LocalIssuer();
+        TwinboxProcess twinbox =
+            (personal ? PersonalLoginTest.withLogin(maintain(), issuer) : maintain())
+                .with("SPRING_SECURITY_USER_PASSWORD", "shared")
+                .start()) {
+      open(twinbox.ready(), "/twinbox/events?for=E-1&note=a%26b");
+      if (personal) {
+        logIn(issuer, "mia@example.com");
+      } else {
+        find(By.name("username")).sendKeys("user", Keys.TAB, "shared", Keys.ENTER);
+      }
+      see("Its audit trail", "no account");
+      assertThat(browser.getCurrentUrl()).endsWith("?for=E-1&note=a%26b");
+      String first = browser.getWindowHandle();
+
+      // A visible page that sends no requests, so that only the other tab can clear it.
+      browser.switchTo().newWindow(WindowType.WINDOW);
+      open(twinbox, "/help");
+      see("Twinbox");
+      String second = browser.getWindowHandle();
+      browser.switchTo().window(first);
+      click(personal ? "mia@example.com" : "user");
+      click("Log out");
+      see(personal ? "You are logged out" : "You have been signed out");
+      browser.navigate().back();
+      eventually().until(() -> browser.getCurrentUrl().endsWith("/login"));
+
+      browser.switchTo().window(second);
+      eventually().until(() -> browser.getCurrentUrl().endsWith("/login"));
+      open(twinbox, "/twinbox");
+      assertThat(browser.getCurrentUrl()).endsWith("/login");
+    } finally {
+      browser.quit();
+    }
+  }
+
+  private void storeDeadLetter() {
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, failures, due_at, reason)
+        VALUES ('ledger', 'E-1', 1, 'an invoice', '{}', 10, 10, 'infinity', 'no account')
+        """);
   }
 
   private void lookAround(TwinboxProcess twinbox) throws IOException {

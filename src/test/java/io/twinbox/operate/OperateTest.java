@@ -308,12 +308,29 @@ class OperateTest extends DeployedTest {
   }
 
   @Test
+  void aScriptIsAskedForBasicCredentialsButAnOldTabIsNot() {
+    for (String path : List.of("/actuator/prometheus", "/actuator/jolokia")) {
+      assertThat(get(path, "Accept", "*/*").headers().map()).containsKey("www-authenticate");
+    }
+    for (String token : List.of("any", "outdated")) {
+      HttpResponse<String> response =
+          send(
+              to("/actuator/hawtio/jolokia/")
+                  .headers("Accept", "*/*", "Cookie", "XSRF-TOKEN=any", "X-XSRF-TOKEN", token)
+                  .POST(HttpRequest.BodyPublishers.ofString("{\"type\":\"version\"}")));
+      assertThat(response.statusCode()).isIn(401, 403);
+      assertThat(response.headers().map()).doesNotContainKey("www-authenticate");
+    }
+  }
+
+  @Test
   @ExtendWith(OutputCaptureExtension.class)
   void unauthenticatedRequestsCreateNoSessionsOrLogEntries(CapturedOutput output) {
     List<HttpRequest.Builder> requests =
         List.of(
             to("/"),
             to("/actuator/jolokia;x"),
+            to("/actuator/hawtio/twinbox").header("Accept", "text/html"),
             to("/actuator/health/liveness").header("Accept", "text/html"),
             to("/login")
                 .headers("Cookie", "XSRF-TOKEN=any", "X-XSRF-TOKEN", "any")
@@ -364,8 +381,9 @@ class OperateTest extends DeployedTest {
     HttpRequest.Builder forged =
         to("/actuator/jolokia")
             .headers(login())
+            .header("Origin", "https://elsewhere.example.com")
             .POST(HttpRequest.BodyPublishers.ofString("{\"type\":\"version\"}"));
-    assertThat(send(forged).statusCode()).isEqualTo(401);
+    assertThat(send(forged).statusCode()).isEqualTo(403);
     String link = "/actuator/jolokia/exec/io.twinbox:type=Operations/status";
     assertThat(JSON.readTree(get(link, login()).body()).get("status")).hasToString("403");
   }
