@@ -1,4 +1,4 @@
--- Warns if the external service's CSV export may lack its newest calls, which `call-settle` would then make a second time.
+-- Returns whether the external service's CSV export may lack its newest calls, which `call-settle` would then make a second time.
 WITH after_hold AS (
   SELECT key
   FROM made
@@ -8,6 +8,4 @@ WITH after_hold AS (
   EXCEPT
   SELECT unnest(keys) FROM twinbox_audit WHERE at >= (SELECT max(backup) FROM twinbox_restore)
 )
-SELECT format('The file has no call from after the hold, so it may be only the first page of an export that lists the oldest calls first. Compare its number of rows (%s) with the number of calls that the service reports.',
-              (SELECT count(*) FROM export))
-WHERE NOT EXISTS (TABLE after_hold) AND EXISTS (SELECT FROM plan WHERE outcome IN ('make', 'make-all'))
+SELECT NOT EXISTS (TABLE after_hold) AND EXISTS (SELECT FROM plan WHERE outcome IN ('make', 'make-all'))

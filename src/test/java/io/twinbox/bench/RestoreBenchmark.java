@@ -31,7 +31,12 @@ public final class RestoreBenchmark extends TwinboxTest {
     benchmark.freshServices();
     benchmark.lose(Integer.parseInt(arguments.length > 1 ? arguments[1] : "10000"), "23 hours");
     benchmark.command("restore");
-    benchmark.command("call-settle", "--others=make", "--made=" + benchmark.exportMost());
+    Path export = benchmark.exportMost();
+    benchmark.command(
+        "call-settle",
+        "--others=make",
+        "--made=" + export,
+        "--count=" + Files.readAllLines(export).size());
     benchmark.stopEverything();
     System.exit(0);
   }

@@ -86,8 +86,8 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       ..................... | call-resend --id=IDS --refusal=refus
       ...................CC | call-same-account --ids=IDS
       .......A....AAAAAAA.. | call-settle --made=DIR/all.csv
-      ............MMM...W.. | call-settle --made=DIR/none.csv --others=make
-      ............MMMM..W.. | call-settle --made=DIR/none.csv --others=make-all
+      ............MMM...W.. | call-settle --made=DIR/none.csv --count=1 --others=make
+      ............MMMM..W.. | call-settle --made=DIR/none.csv --count=1 --others=make-all
       ............WWWW..W.. | call-settle --made=DIR/none.csv --others=waive
       .W................... | SELECT inbox_store_history('charges', jsonb_agg(to_jsonb(e)), 'r') FROM (SELECT key, message_id, '' AS payload, json '{}' AS attributes, true AS waived FROM inbox_message) AS e
       DDDDDDD.DDDDDDDDDDDDD | inbox-discard --ids=IDS

@@ -162,7 +162,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
     assertThat(out.toString()).contains("1  would be made");
     assertThat(calls()).containsExactly("a recent");
 
-    assertThat(run(err.toString().replaceFirst("(?s).*\\.jar ", "").strip().split(" "))).isZero();
+    String printed = err.toString().replaceFirst("(?s).*\\.jar ", "").strip();
+    assertThat(run(printed.replace("NUMBER", "1").split(" "))).isZero();
     assertThat(calls()).containsExactly("a settled");
   }
 
@@ -191,7 +192,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aDryRunWarnsIfTheProvidersExportSeemsToLackItsNewestRows() throws IOException {
+  void anExportThatMayBeOnlyAFirstPageNeedsTheProvidersCount() throws IOException {
     String settled = emit("on the first page");
     emit("on the second page");
     repair("restore");
@@ -202,11 +203,21 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
     String[] dryRun = {"call-settle", "--others=make", "--made=" + topicDir.resolve("export.csv")};
 
     run(dryRun);
-    assertThat(err.toString()).contains("first page", "rows (2)");
+    assertThat(err.toString()).contains("first page", "--count=NUMBER --yes");
+    String command = String.join(" ", dryRun);
+    assertThat(commit(command)).isEqualTo(2);
+    assertThat(commit(command + " --count=3")).isEqualTo(2);
+    assertThat(err.toString()).contains("3 calls", "2 rows");
+    assertThat(calls()).contains("on the second page recent");
 
     topicFile("export.csv", page + "since,2");
     assertThat(run(dryRun)).isZero();
-    assertThat(err.toString()).doesNotContain("first page");
+    assertThat(err.toString()).doesNotContain("first page", "--count");
+
+    // The header is no call, and pages may overlap.
+    topicFile("export.csv", "idempotency_key,response\nfirst,0\n" + page);
+    repair(command + " --count=2");
+    assertThat(calls()).contains("on the second page settled");
   }
 
   @Test

@@ -58,6 +58,9 @@ abstract class HeldDatabaseTestBase extends CommandTestBase {
 
   int settle(String options, String file) throws IOException {
     topicFile("export.csv", file);
-    return commit("call-settle %s --made=%s".formatted(options, topicDir.resolve("export.csv")));
+    long count = file.lines().filter(line -> !line.matches("(?i)(idempotency.)?key,.*")).count();
+    return commit(
+        "call-settle %s --made=%s --count=%d"
+            .formatted(options, topicDir.resolve("export.csv"), count));
   }
 }

@@ -137,7 +137,9 @@ abstract class RestoreTestBase extends CommandTestBase {
   }
 
   String export(Stream<String> rows) throws IOException {
-    return "--made=" + Files.write(topicDir.resolve("export.csv"), rows.toList());
+    List<String> lines = rows.toList();
+    return "--made=%s --count=%d"
+        .formatted(Files.write(topicDir.resolve("export.csv"), lines), lines.size());
   }
 
   String exportCharges() throws IOException {

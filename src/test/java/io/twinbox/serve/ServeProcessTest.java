@@ -224,6 +224,7 @@ class ServeProcessTest {
           "--consumer=" + consumer,
           "call-settle",
           "--made=" + export,
+          "--count=" + Files.readAllLines(export).size(),
           "--others=make",
           "--reason=INC-7",
           "--yes");

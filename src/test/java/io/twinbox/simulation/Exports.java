@@ -78,6 +78,7 @@ final class Exports {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return operator.run(consumer, command.replace("FILE", Shell.quote(file)) + COMMIT);
+    return operator.run(
+        consumer, command.replace("FILE", Shell.quote(file)) + " --count=" + keys.size() + COMMIT);
   }
 }

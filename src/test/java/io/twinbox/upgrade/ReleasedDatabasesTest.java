@@ -301,7 +301,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
             .execute("inbox-replay", "--reason=test", "--yes");
         Commands.line(pod.getEnvironment(), arguments -> {}, null)
             .execute(
-                "call-settle --reason=test --yes %s --made=%s"
+                "call-settle --reason=test --yes %s --count=2 --made=%s"
                     .formatted(options, topicDir.resolve("export.csv"))
                     .split(" "));
         left.add(count(calls + " AND is_in_doubt"));

@@ -40,6 +40,8 @@ public final class CallSettleCommand implements Callable<Integer> {
 
   private static final List<String> CHOICES = List.of("keep", "make", "make-all", "waive");
   private static final int BATCH_SIZE = 200;
+  private static final String MAY_BE_FIRST_PAGE =
+      "The file has no call from after the hold, so it may be only the first page of an export. Look up how many calls the external service reports for the same time, and pass that number as --count. Do not count the file's rows instead.";
 
   /**
    * The most idempotency keys from the CSV file to look up in the outbox, to limit memory use. The
@@ -90,6 +92,13 @@ public final class CallSettleCommand implements Callable<Integer> {
   private Instant completeSince;
 
   @Option(
+      names = "--count",
+      paramLabel = "NUMBER",
+      description =
+          "The number of calls that the external service itself reports for the time of the export. It is needed to make calls if the export may be only a first page")
+  private Long expectedCount;
+
+  @Option(
       names = "--ids",
       paramLabel = "VALUE",
       description =
@@ -138,6 +147,7 @@ public final class CallSettleCommand implements Callable<Integer> {
       SqlOperations.chooseSources(jdbc, environment);
       jdbc.getJdbcOperations().execute(statement("create-tables"));
       load(jdbc.getJdbcOperations());
+      requireExpectedCount(jdbc.getJdbcOperations());
       if (jdbc.update(statement("match"), parameters) == 0
           && file.equals("-")
           && completeSince != null) {
@@ -147,7 +157,12 @@ public final class CallSettleCommand implements Callable<Integer> {
       markEventsStillToCome(jdbc, databases, parameters);
       List<Map<String, Object>> rows = jdbc.queryForList(statement("rows"), parameters);
       jdbc.update(statement("plan"), parameters);
-      List<String> warnings = jdbc.queryForList(statement("first-page"), parameters, String.class);
+      boolean needsCount =
+          expectedCount == null
+              && jdbc.queryForObject(statement("first-page"), parameters, Boolean.class);
+      if (needsCount && commit.isConfirmed()) {
+        throw new IllegalArgumentException("Nothing was changed. " + MAY_BE_FIRST_PAGE);
+      }
       List<Map<String, Object>> outcomes = jdbc.queryForList(statement("settle"), parameters);
       if (commit.isConfirmed()) {
         inbox.commit();
@@ -160,8 +175,7 @@ public final class CallSettleCommand implements Callable<Integer> {
               + " This covers only the consumer %s. The command doubts covers all consumers."
                   .formatted(consumer));
       if (!commit.isConfirmed() && !outcomes.isEmpty()) {
-        warnings.forEach(spec.commandLine().getErr()::println);
-        printNextStep(consumer, outcomes);
+        printNextStep(consumer, outcomes, needsCount);
       }
       return outcomes.stream().anyMatch(row -> (Boolean) row.get("needs_more")) ? 1 : 0;
     }
@@ -212,6 +226,21 @@ public final class CallSettleCommand implements Callable<Integer> {
     }
   }
 
+  /** A repeated row may be a retry, which the service counts, or come from overlapping pages. */
+  private void requireExpectedCount(JdbcOperations jdbc) {
+    if (expectedCount == null) {
+      return;
+    }
+    long rows = jdbc.queryForObject("SELECT count(*) FROM export", Long.class);
+    long different =
+        jdbc.queryForObject("SELECT count(DISTINCT (sent_key, response)) FROM export", Long.class);
+    if (expectedCount != rows && expectedCount != different) {
+      throw new IllegalArgumentException(
+          "Nothing was changed. --count says %,d calls, but the file has %,d rows. Export all pages, and count the same time range. Allow for any rows that you have added or removed by hand."
+              .formatted(expectedCount, rows));
+    }
+  }
+
   private void print(String heading, List<Map<String, Object>> counts, String ifEmpty) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(counts.isEmpty() ? ifEmpty : heading);
@@ -221,7 +250,8 @@ public final class CallSettleCommand implements Callable<Integer> {
     }
   }
 
-  private void printNextStep(String consumer, List<Map<String, Object>> outcomes) {
+  private void printNextStep(
+      String consumer, List<Map<String, Object>> outcomes, boolean needsCount) {
     PrintWriter err = spec.commandLine().getErr();
     if (outcomes.stream().noneMatch(row -> (Boolean) row.get("is_change"))) {
       err.println("This was a dry run. With --yes, it would change nothing either.");
@@ -233,6 +263,10 @@ public final class CallSettleCommand implements Callable<Integer> {
     }
     if (!commit.hasReason()) {
       words.add("--reason=" + commit.requireReason());
+    }
+    if (needsCount) {
+      err.println(MAY_BE_FIRST_PAGE);
+      words.add("--count=NUMBER");
     }
     err.printf(
         "This was a dry run. Twinbox cannot tell if the file lacks its newest calls, or a whole list such as refunds.%nIf the numbers are what you expect, run:%n  %s %s --yes%n",
