@@ -28,8 +28,7 @@ export const Console = React.createContext(
 /** @returns {Promise<Process[]>} a description of each Twinbox instance in this JVM that serves a console */
 export async function describe() {
   const mbeans = await jolokiaService.search('io.twinbox:type=Console,*');
-  return Promise.all(mbeans.sort((a, b) => a.length - b.length)
-    .map(async (mbean) => ({ ...JSON.parse(await jolokiaService.execute(mbean, 'describe', [])), mbean })));
+  return Promise.all(mbeans.sort().map(async (mbean) => ({ ...JSON.parse(await jolokiaService.execute(mbean, 'describe', [])), mbean })));
 }
 
 /** @type {(processes: Process[]) => Operation[]} */

@@ -139,7 +139,9 @@ public final class Twinboxes implements AutoCloseable {
           context.registerBean(Gate.class, () -> new Gate(built, mayWork));
           if (isFirst) {
             health.forEach(context.getBeanFactory()::registerSingleton);
-          } else {
+          }
+          // With several folders, a name without one would reach whichever happens to be first.
+          if (loaded.size() > 1) {
             context.registerBean(FolderNaming.class, () -> new FolderNaming(settings.get(FOLDER)));
           }
         });

@@ -134,7 +134,9 @@ class ServeTest {
                   .containsPattern("twinbox_scheduled_events\\{.*topic=\"stock\"} 1.0");
             });
     assertThat(names("io.twinbox:*"))
-        .contains("type=Console", "type=Operations", "type=Operations,folder=topics/stock/mail")
+        .contains(
+            "type=Operations,folder=topics/orders", "type=Operations,folder=topics/stock/mail")
+        .doesNotContain("type=Operations", "type=Console")
         .noneMatch(name -> name.contains("identity="));
     assertThat(names("com.zaxxer.hikari:*"))
         .hasSize(5)
