@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.testing.Manual;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -321,6 +322,20 @@ class OperateTest extends DeployedTest {
       assertThat(response.statusCode()).isIn(401, 403);
       assertThat(response.headers().map()).doesNotContainKey("www-authenticate");
     }
+  }
+
+  @Test
+  void theManualsCurlCommandReadsAnMBean() throws Exception {
+    String command = Manual.blockWith("reference", "/actuator/jolokia");
+    ProcessBuilder curl = new ProcessBuilder("sh", "-c", command.replace(":8080", ":" + port));
+    curl.environment().put("SPRING_SECURITY_USER_NAME", USER);
+    curl.environment().put("SPRING_SECURITY_USER_PASSWORD", PASSWORD);
+    eventually()
+        .until(() -> read("io.twinbox:type=Consumer,name=ledger").has("inbox_dead_letters"));
+
+    JsonNode response = JSON.readTree(curl.start().getInputStream());
+
+    assertThat(response.path("value").isNumber()).as("%s", response).isTrue();
   }
 
   @Test
