@@ -39,7 +39,8 @@ final class LocalTwinboxes {
           Map.entry("logging.level.io.twinbox.reload", "INFO"),
           Map.entry("logging.level.io.twinbox.routes", "INFO"),
           Map.entry("logging.level.io.twinbox.consume", "INFO"),
-          Map.entry("logging.pattern.console", "%p %folder%m%n"));
+          Map.entry(
+              "logging.pattern.console", "%p %folder%m%n${logging.exception-conversion-word}"));
 
   private static final String MAX_ATTEMPTS = "twinbox.consume.max-attempts";
 

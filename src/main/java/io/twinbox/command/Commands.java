@@ -13,6 +13,7 @@ import io.twinbox.command.recover.CallSettleCommand;
 import io.twinbox.command.recover.HistoryCommand;
 import io.twinbox.command.recover.InboxRestoreCommand;
 import io.twinbox.command.recover.RestoreCommand;
+import io.twinbox.config.ControlCharacters;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.FirstVersion;
@@ -208,6 +209,13 @@ public final class Commands {
     Integer help = CommandLine.executeHelpRequest(parsed);
     if (help != null) {
       return help;
+    }
+    // Only the help has escape codes of its own, for bold text.
+    if (parsed.hasSubcommand()
+        && !(parsed.subcommand().commandSpec().userObject() instanceof Help)) {
+      CommandLine line = parsed.commandSpec().commandLine();
+      line.setOut(ControlCharacters.escapedIn(line.getOut()));
+      line.setErr(ControlCharacters.escapedIn(line.getErr()));
     }
     if (parsed.hasSubcommand()
         && !(parsed.subcommand().commandSpec().userObject() instanceof CheckCommand)

@@ -532,6 +532,24 @@ class TestCommandTest {
   }
 
   @Test
+  void aGeneratedTestHasNoControlCharacters() {
+    databaseUrl = TwinboxTest.createDatabase();
+    new JdbcTemplate(TwinboxTest.dataSource(databaseUrl))
+        .update(
+            """
+            INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, ordering_key)
+            SELECT 'stock', 'K-1', 'm1', 'x', '{}', 'No order ' || key, 10, key FROM CAST(? AS text) AS key
+            """,
+            "O\033[2J\n1");
+
+    assertThat(run("test", "--from", "K-1")).isZero();
+
+    assertThat(out.toString())
+        .startsWith("# It failed: No order O [2J 1\n")
+        .contains("ordering_key: \"O\\e[2J\\n1\"");
+  }
+
+  @Test
   void theFromOptionGeneratesATestFromADeadLetter() throws IOException {
     String url = TwinboxTest.createDatabase();
     new JdbcTemplate(TwinboxTest.dataSource(url))

@@ -48,7 +48,7 @@ public final class RealEvent {
           "There is no event %s. inbox-dead and outbox-dead list ids".formatted(id));
     }
     Map<String, Object> event = new LinkedHashMap<>(found.get(0));
-    Object reason = event.remove("reason");
+    String reason = (String) event.remove("reason");
     if (!keyParts.contains("message-id")) {
       event.remove("message_id");
     }
@@ -58,7 +58,9 @@ public final class RealEvent {
     test.put("name", "Event %s is applied".formatted(id));
     test.put("events", List.of(event));
     test.put("expect", Map.of());
-    return (reason == null ? "" : "# It failed: %s\n".formatted(reason))
+    return (reason == null
+            ? ""
+            : "# It failed: %s\n".formatted(reason.replaceAll("[\\s\\p{Cc}]+", " ")))
         + new Dump(YAML).dumpToString(List.of(test)).indent(-2);
   }
 
