@@ -110,6 +110,7 @@ function usePolling(question, ask, seconds) {
   React.useEffect(() => {
     let wanted = true;
     let timer = 0;
+    let lastMillis = 0;
     /** @param {Answer} next */
     const show = (next) => wanted && setAnswer((last) => ({ ...(last.question === question && next.problem ? last : {}), ...next, question }));
     async function poll() {
@@ -122,8 +123,10 @@ function usePolling(question, ask, seconds) {
         window.clearTimeout(overdue);
         if (!wanted) return;
         show(next);
-        // Slow responses lengthen the pause between polls, except for the first response, which is slow because the page is loading.
-        pause = Math.max(seconds * 1000, next.result && timer ? Math.min(PAUSE_FACTOR * (performance.now() - start), MAX_PAUSE_MILLIS) : 0);
+        // Only two slow results in a row lengthen the pause. A single one may have waited for the database to come back, or for the page to load.
+        const millis = next.result ? performance.now() - start : 0;
+        pause = Math.max(seconds * 1000, Math.min(PAUSE_FACTOR * Math.min(millis, lastMillis), MAX_PAUSE_MILLIS));
+        lastMillis = millis;
       }
       timer = window.setTimeout(poll, pause);
     }
