@@ -41,7 +41,7 @@ export const operationsOf = (processes) => [...new Map(processes.flatMap((proces
 function nameStates(process, operation, rows = []) {
   for (const { column, when, pattern, text } of process.operations.find(({ name }) => name === operation)?.stateNames ?? []) {
     for (const row of rows) {
-      if (Object.entries(when).every(([name, value]) => row[name] === value)) row[column] &&= row[column].replace(new RegExp(pattern), text);
+      if (Object.entries(when).every(([name, value]) => new RegExp(`^${value}$`).test(row[name]))) row[column] &&= row[column].replace(new RegExp(pattern), text);
     }
   }
 }

@@ -88,7 +88,7 @@ function difference(pair) {
     amounts(pair.differing > SHOWN ? 'First groups that differ' : 'Groups that differ', examples, [...totals, ...examples]),
     h('p', { className: 'twinbox-subtle' },
       h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists the differences that are safe to correct by hand. Correct no others: a missing event may still be applied, and would then count twice. To clear this warning, run reconcile again for this whole time range, or ',
-      link('operations', { run: 'reconcile-accept' }, 'accept them'), '.'));
+      link('operations', { run: 'reconcile-accept', consumer: pair.consumer, name: pair.name }, 'accept them'), '.'));
 }
 
 /** @param {Row} pair */

@@ -147,7 +147,7 @@ function verdict(facts, others, served) {
     title: `${headline(all)}${where}`,
     actionLinks: facts.some((fact) => /dead|failing/.test(fact.state)) && link('failures', {}, 'Show the failures'),
   }, health !== 'ok' && h(React.Fragment, null, summary(facts), stuck.map(({ topic, facts: its }) => h('p', { key: topic },
-    served.includes(topic) ? link('overview', { topic }, label(topic)) : label(topic), ` — ${summary(its)}`)), h(Advice, { facts: all })));
+    served.includes(topic) ? link('overview', { topic }, label(topic)) : label(topic), ` — ${summary(its)}`)), h(Advice, { facts: all, own: facts })));
 }
 
 /** @param {{overview: Answer, others: Answer, topics: string[]}} props */

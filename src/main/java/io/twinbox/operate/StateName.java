@@ -8,7 +8,7 @@ import java.util.Map;
  * values, so they are translated only where a command or the console shows them to people.
  *
  * @param column the column that contains the state
- * @param when the values that a row must have for this name to apply
+ * @param when regular expressions that a row's values must match for this name to apply
  * @param pattern a regular expression for the part of the value that the name replaces
  * @param text the name to show
  */
@@ -68,6 +68,13 @@ public record StateName(String column, Map<String, String> when, String pattern,
               DEAD_LETTER,
               MADE,
               NO_EFFECT);
+      case "outcome" ->
+          List.of(
+              new StateName(
+                  "outcome",
+                  Map.of("run", ".*: The run found something to repair.*"),
+                  "^failed$",
+                  "needs repair"));
       case "failures" -> List.of(DEAD_EVENT, DEAD_LETTER, MADE, NO_EFFECT);
       case "inbox-dead", "inbox-failing", "inbox-discarded" -> List.of(MADE, NO_EFFECT);
       default -> List.of();
@@ -88,7 +95,8 @@ public record StateName(String column, Map<String, String> when, String pattern,
 
   /** Writes the manual's name into a result row that has this state. api.js mirrors this. */
   public void applyTo(Map<String, Object> row) {
-    if (when.entrySet().stream().allMatch(e -> e.getValue().equals(row.get(e.getKey())))) {
+    if (when.entrySet().stream()
+        .allMatch(e -> String.valueOf(row.get(e.getKey())).matches(e.getValue()))) {
       row.computeIfPresent(column, (name, value) -> value.toString().replaceFirst(pattern, text));
     }
   }
