@@ -4,7 +4,7 @@ import { OperationForm } from './form.js';
 import { React, h, router, ui } from './lib.js';
 import { Outcome, hasOutcome } from './outcome.js';
 import { Paged, usePages } from './paging.js';
-import { empty, link, number, rowsTable, utc } from './parts.js';
+import { empty, link, rowsTable, utc } from './parts.js';
 
 /** @param {{consumers: string[]}} props `consumers` are the names of the topic's consumers */
 export function Operations({ consumers }) {
@@ -48,12 +48,10 @@ export function Audit() {
 
 /** @param {import('./api.js').Row[]} rows */
 const auditTable = (rows) => rowsTable('Audit trail', rows, {
-  When: (row) => h('time', null, utc(row.at)),
-  Who: (row) => row.who,
-  Action: (row) => h('code', { className: 'twinbox-name' }, row.action),
+  'When and who': (row) => h('div', null, h('time', null, utc(row.at)), h('small', null, row.who)),
+  Action: (row) => h('div', null, h('code', { className: 'twinbox-name' }, row.action),
+    hasOutcome(row.action) && h('small', null, link('audit', { repair: row.repair }, 'Show the outcome'))),
   For: (row) => row.name,
   Reason: (row) => row.reason,
-  Count: (row) => number(row.changed),
   Changed: (row) => h('code', { className: 'twinbox-key' }, row.events),
-  Outcome: (row) => hasOutcome(row.action) && link('audit', { repair: row.repair }, 'Show'),
 });

@@ -10,8 +10,8 @@ export const hasOutcome = (action) => /^call_|^request_run$|box_(replay|republis
 
 /** @param {Change} change */
 export const changedEvents = ({ first, ids }) => first.length > 0 && h('div', { className: 'twinbox-changed' },
-  rowsTable('Events of the repair', first, {
-    Event: (row) => h('code', { className: 'twinbox-key' }, row.name),
+  rowsTable('What the repair changes', first, {
+    Name: (row) => h('code', { className: 'twinbox-key' }, row.name),
     Consumer: (row) => row.consumer,
     Id: (row) => row.id !== row.name && h('code', { className: 'twinbox-name twinbox-subtle' }, row.id),
   }),

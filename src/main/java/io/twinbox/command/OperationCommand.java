@@ -11,6 +11,7 @@ import io.twinbox.errors.SqlState;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.SqlOperations.Result;
+import io.twinbox.operate.StateName;
 import io.twinbox.operate.Trait;
 import java.io.PrintWriter;
 import java.sql.SQLException;
@@ -177,7 +178,11 @@ final class OperationCommand implements Callable<Integer> {
       if (json) {
         result.rows().get(0).put("outcome", outcome);
       } else if (isRequest()) {
-        outcome.forEach(row -> out.printf("%s: %s%n", row.get("outcome"), row.get("run")));
+        for (Map<String, Object> row : outcome) {
+          Map<String, Object> shown = new HashMap<>(row);
+          StateName.NEEDS_REPAIR.applyTo(shown);
+          out.printf("%s: %s%n", shown.get("outcome"), shown.get("run"));
+        }
       } else {
         out.println();
         outcome.forEach(row -> row.remove("run"));

@@ -15,14 +15,14 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
  * What a repair has changed, or would change, according to the audit trail.
  *
  * @param number its entry in the audit trail
- * @param first the first events or messages, by name. It is empty for other repairs, such as pause
+ * @param first the first 20 ids, with their names
  * @param versions for a dry run in the console, a hash of the state of each id
  */
 public record Repair(
     long number, String action, List<String> ids, List<Item> first, List<String> versions) {
   private static final int NAMED = 20;
 
-  /** An event or a message. Its name is its key, or its id if the key is not stored. */
+  /** The name of an event or a message is its key, as long as that is stored. */
   public record Item(String name, String consumer, String id) {}
 
   /** Reads the repair that this transaction has made, or returns null if it has changed nothing. */
@@ -33,13 +33,14 @@ public record Repair(
       return null;
     }
     String action = (String) rows.get(0).get("action");
-    boolean hasEvents = action.matches("(call|inbox|outbox)_.*|erase|.*_changed|.*_rejects");
+    // The results of these repairs already say what they change.
+    boolean isNamed = action.matches("pause|resume|retire|request_run|produce_set_watermark");
     return new Repair(
         (Long) rows.get(0).get("number"),
         action,
         rows.stream().map(row -> (String) row.get("id")).toList(),
         rows.stream()
-            .limit(hasEvents ? NAMED : 0)
+            .limit(isNamed ? 0 : NAMED)
             .map(
                 it ->
                     new Item("" + it.get("event"), (String) it.get("consumer"), "" + it.get("id")))

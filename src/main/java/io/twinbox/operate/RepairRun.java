@@ -70,8 +70,9 @@ final class RepairRun {
     Set<String> overtaken = dryRun.overtaken(jdbc);
     notes.addAll(RepairNotes.overtaken(jdbc, parameters, dryRun, overtaken));
     String field = file.hasField("id") ? "id" : "ids";
-    // erase records both the id and the keys of an event, which cannot be told apart.
-    if (!file.hasField(field) || dryRun.first().isEmpty() || file.name().equals("erase")) {
+    // Other repairs, such as erase, record ids that cannot be passed back to them.
+    if (!file.hasField(field)
+        || !dryRun.action().matches("(call|inbox|outbox)_.*|accept_changed")) {
       return overtaken.isEmpty();
     }
     // In upper case, an event's id cannot be mistaken for another event's key.

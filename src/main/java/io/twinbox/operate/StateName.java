@@ -21,6 +21,14 @@ public record StateName(String column, Map<String, String> when, String pattern,
       new StateName("state", Map.of("part", "outbox"), "^dead$", "dead event");
   private static final StateName DEAD_LETTER = state("dead", "dead letter");
 
+  /** A run of reconcile that has found a difference has not failed. */
+  public static final StateName NEEDS_REPAIR =
+      new StateName(
+          "outcome",
+          Map.of("run", ".*: The run found something to repair.*"),
+          "^failed$",
+          "needs repair");
+
   /** The names for the operation event, whose sentences also say why a repair skipped an id. */
   static final List<StateName> IN_EVENT =
       List.of(
@@ -68,13 +76,7 @@ public record StateName(String column, Map<String, String> when, String pattern,
               DEAD_LETTER,
               MADE,
               NO_EFFECT);
-      case "outcome" ->
-          List.of(
-              new StateName(
-                  "outcome",
-                  Map.of("run", ".*: The run found something to repair.*"),
-                  "^failed$",
-                  "needs repair"));
+      case "outcome" -> List.of(NEEDS_REPAIR);
       case "failures" -> List.of(DEAD_EVENT, DEAD_LETTER, MADE, NO_EFFECT);
       case "inbox-dead", "inbox-failing", "inbox-discarded" -> List.of(MADE, NO_EFFECT);
       default -> List.of();

@@ -1,6 +1,5 @@
 package io.twinbox.command;
 
-import java.util.Locale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +8,7 @@ import io.twinbox.operate.SqlOperations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -92,7 +92,8 @@ class OddKeysTest extends CommandTestBase {
             selectedBy(
                 listed.stream()
                     .map(row -> (String) row.get("id"))
-                    .collect(Collectors.joining("\r\n")).toUpperCase(Locale.ROOT)))
+                    .collect(Collectors.joining("\r\n"))
+                    .toUpperCase(Locale.ROOT)))
         .hasSameSizeAs(keys);
   }
 
