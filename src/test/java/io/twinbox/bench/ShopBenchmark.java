@@ -1,5 +1,6 @@
 package io.twinbox.bench;
 
+import com.google.pubsub.v1.Subscription;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
@@ -49,7 +50,12 @@ public final class ShopBenchmark extends TwinboxTest {
     List.of("orders", "stock").forEach(topic -> pubSub.createTopic(PROJECT, topic));
     for (String folder : List.of("orders/billing", "orders/warehouse", "stock/purchasing")) {
       jdbc.execute(Files.readString(TOPICS.resolve(folder).resolve("business-tables.sql")));
-      pubSub.createSubscription(PROJECT, folder.replace('/', '-'), folder.split("/")[0]);
+      pubSub.createSubscription(
+          Subscription.newBuilder()
+              .setName("projects/%s/subscriptions/%s".formatted(PROJECT, folder.replace('/', '-')))
+              .setTopic("projects/%s/topics/%s".formatted(PROJECT, folder.split("/")[0]))
+              .setEnableMessageOrdering(true)
+              .build());
       startPods("consume", folder, 2);
     }
     jdbc.execute("INSERT INTO stock (sku, on_hand) VALUES ('lamp', 1000000)");

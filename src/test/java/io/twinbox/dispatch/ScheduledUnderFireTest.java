@@ -15,7 +15,7 @@ class ScheduledUnderFireTest extends OutboxTestBase {
 
   @Test
   void eventsScheduledForTheSameTimeAreAppliedOnceWhileDispatchersAreKilledRepeatedly() {
-    start("consume");
+    start("consume", "twinbox.consume.keep-order=false");
     TwinboxProcess[] dispatchers = {dispatcher("first"), dispatcher("second")};
     try {
       Stream.of(dispatchers).forEach(TwinboxProcess::ready);
