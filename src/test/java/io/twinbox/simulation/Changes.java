@@ -21,6 +21,7 @@ final class Changes {
 
   private static final Pattern FROM = Pattern.compile("twinbox\\.produce\\.from=(\\S+Z)");
   private static final Pattern ACCEPT = Pattern.compile("`(accept-name .*?)`");
+  private static final Pattern ACCEPT_CHANGED = Pattern.compile("(accept-changed --.*?)`");
 
   /** A discarded or erased order. {@code erase} is the erase command, or null for a discard. */
   record Drop(List<Pod> consumers, int order, String erase) {}
@@ -90,6 +91,30 @@ final class Changes {
     if (!erased.contains(number)) {
       world.model.cancel(number);
       cancelledSinceBackup.add(number);
+    }
+  }
+
+  /** The order must keep its first time. During a hold, a known key raises no alarm. */
+  void moveSchedule(int choice) {
+    List<String> ids = List.copyOf(world.scheduled("true").keySet());
+    if (ids.isEmpty() || operator.hasAlert("twinbox_hold")) {
+      return;
+    }
+    world.tick();
+    String order =
+        machines.outbox.jdbc.queryForObject(
+            "SELECT event_key FROM pubsub_outbox_scheduled, outbox_schedule(topic_name, payload, '{}', ordering_key, event_key, source, now() + interval '1 year') WHERE id = CAST(? AS uuid)",
+            String.class,
+            Run.pick(ids, choice));
+    world.story.tell(Kind.MOVE_SCHEDULE, "The service schedules order %s for next year.", order);
+    Matcher advice =
+        ACCEPT_CHANGED.matcher(operator.look(machines.orders, "overview --json").out());
+    if (!advice.find()) {
+      throw new Model.Violation("Missing alarm", "order " + order + " was not moved");
+    }
+    operator.run(machines.orders, advice.group(1) + " --yes");
+    if (operator.hasAlert("produce_changed_summary()")) {
+      throw new Model.Violation("Endless alarm", advice.group(1));
     }
   }
 

@@ -30,6 +30,10 @@ final class Database {
 
   final JdbcTemplate jdbc;
   final String url;
+
+  /** Where the pods find this database at their next start. */
+  int address;
+
   private final String name;
   private final int port;
   private final Deque<Session> idleOfPods = new ConcurrentLinkedDeque<>();

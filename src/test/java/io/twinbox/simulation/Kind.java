@@ -67,6 +67,8 @@ enum Kind {
   RESUME(Use.SOMETIMES, 1),
   /** The service cancels a scheduled order, sometimes just as it falls due. */
   CANCEL(Use.SOMETIMES, 3),
+  /** The service tries to postpone a scheduled order by using its event_key again. */
+  MOVE_SCHEDULE(Use.SOMETIMES, 3),
   DISCARD(Use.SOMETIMES, 2),
   ERASE(Use.SOMETIMES, 1),
   REPUBLISH(Use.SOMETIMES, 1),

@@ -50,7 +50,10 @@ final class Life {
     OWN_DATABASE,
     BROKEN_CONSUMER,
     REMOVED_TOPIC,
-    UNORDERED_SUBSCRIPTION
+    UNORDERED_SUBSCRIPTION,
+    NEW_ADDRESS,
+    MOVED_SCHEDULE,
+    UNEXPLAINED_SUM
   }
 
   final Set<Incident> incidents = new TreeSet<>();
@@ -69,6 +72,9 @@ final class Life {
   private Instant mayBeRedUntil = Instant.MIN;
 
   private boolean hasOutage;
+
+  /** A source that gets an order just before each nightly reconcile, or null. */
+  private Source busy;
 
   Life(Project project, long seed) {
     this.project = project;
@@ -156,6 +162,10 @@ final class Life {
   }
 
   private void night(Instant start) throws Exception {
+    if (busy != null) {
+      project.place(busy, start.minus(Duration.ofMinutes(10)), "");
+      project.passUntil(start.minus(Duration.ofMinutes(5)));
+    }
     project.passUntil(start);
     if (hasOutage) {
       project.bigQuery.faults().failJobs(1000, 400, "backendError");
@@ -230,6 +240,14 @@ final class Life {
       case OWN_DATABASE -> consumeFromAnotherDatabase();
       case BROKEN_CONSUMER -> breakHandler((Ledger) part);
       case UNORDERED_SUBSCRIPTION -> loseOrder((Ledger) part);
+      case NEW_ADDRESS -> startAtNewAddress();
+      case MOVED_SCHEDULE -> {
+        Project.Order order =
+            project.place((Source) part, project.now.plus(Duration.ofDays(2)), "");
+        project.schedule(order, order.at().plus(Duration.ofHours(pick(25, -25, 720))));
+        order.source().hasIgnoredSchedule = true;
+      }
+      case UNEXPLAINED_SUM -> bookTenfoldIntoBusySum();
       case REMOVED_TOPIC -> removeTopicWithScheduledEvents();
     }
     return true;
@@ -238,10 +256,11 @@ final class Life {
   private boolean fits(Incident incident, Part part) {
     String schedule = part instanceof Source source ? source.schedule : null;
     boolean isFirst = !incidents.contains(incident);
-    boolean isPlain = !part.topic.startsWith("mixed") && !part.isElsewhere;
+    boolean isPlain = !part.topic.matches("mixed.*|busy") && !part.isElsewhere;
     return isPlain
         && switch (incident) {
           case MISSPELT_TOPIC -> part instanceof Source && schedule == null && isFirst;
+          case MOVED_SCHEDULE -> part instanceof Source && schedule == null;
           // reconcile does not see a row from before the previous month.
           case LATE_ROW ->
               schedule != null
@@ -250,7 +269,7 @@ final class Life {
                       .minus(Duration.ofDays(3))
                       .isAfter((Instant) part.settings.get("twinbox.produce.from"));
           case FORGOTTEN_QUERY -> Project.ON_DEMAND.equals(schedule);
-          case RARE_QUERY, OTHER_PUBLISHER, OWN_DATABASE, REMOVED_TOPIC -> isFirst;
+          case RARE_QUERY, OTHER_PUBLISHER, OWN_DATABASE, REMOVED_TOPIC, UNEXPLAINED_SUM -> isFirst;
           case LOST_EVENT ->
               part instanceof Ledger ledger && (!ledger.hasFilter || ledger.hasTotals());
           case TENFOLD, ENDLESS_TOTALS, FAILURE_BY_HAND ->
@@ -269,7 +288,7 @@ final class Life {
               part instanceof Ledger
                   && Stream.of(project.sourcesOf(part)).anyMatch(it -> it.schedule == null);
           case RETURN -> !(part instanceof Ledger ledger && ledger.isGivenUp);
-          case OUTAGE -> true;
+          case OUTAGE, NEW_ADDRESS -> true;
         };
   }
 
@@ -320,6 +339,35 @@ final class Life {
     for (int i = 0; i < 6; i++) {
       project.place(service, project.now, service.topic);
     }
+  }
+
+  private void startAtNewAddress() throws Exception {
+    project.flow();
+    project.running(Part.class).forEach(it -> it.pod.stop());
+    project.passUntil(project.now.plus(Duration.ofMinutes(2)));
+    project.database.address++;
+    project.hasUnconfirmedAddress = true;
+    project.running(Part.class).forEach(it -> it.pod.start());
+  }
+
+  /** The first order is right. All later ones are in one sum, which is recent every night. */
+  private void bookTenfoldIntoBusySum() throws Exception {
+    busy = new Source("busy", "busy", Project.OFTEN, project.now);
+    Ledger ledger = new Ledger(name("ledger"), "busy", false, false);
+    int second = project.orders.size() + 1;
+    ledger.files.put(
+        "sum.totals.bigquery.sql",
+        "SELECT LEAST(number, %d) AS number, SUM(10) AS total, MAX(watermark) AS watermark FROM shop.busy GROUP BY 1"
+            .formatted(second));
+    ledger.files.put(
+        "sum.totals.postgres.sql",
+        "SELECT least(order_id, %d) AS number, sum(amount) AS total FROM booking WHERE origin LIKE '%%/busy' GROUP BY 1"
+            .formatted(second));
+    project.deploy(busy);
+    project.deploy(ledger);
+    project.place(busy, project.now, "");
+    project.passUntil(project.now.plus(Duration.ofMinutes(61)));
+    bookTenfold(ledger);
   }
 
   private void removeTopicWithScheduledEvents() throws IOException {

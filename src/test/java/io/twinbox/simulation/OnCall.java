@@ -66,7 +66,15 @@ final class OnCall {
     List<String> names = List.of(row.get("name").asText().split("/"));
     Part part = project.parts.stream().filter(it -> names.contains(it.name)).findAny().orElse(null);
     boolean isGivenUp = part instanceof Ledger ledger && ledger.isGivenUp;
-    if (names.contains("reminders") || isGivenUp) {
+    if (advice.contains("`twinbox restore`")) {
+      assertThat(run("twinbox restore").out()).contains("a move");
+      // This is the step of docs/restore.md for the same database at a new address.
+      run("twinbox restore --nothing-lost --reason=WHY --yes");
+      project.hasUnconfirmedAddress = false;
+    } else if (advice.contains("accept-changed")) {
+      commit("accept-changed", advice);
+      project.all(Source.class).forEach(it -> it.hasIgnoredSchedule = false);
+    } else if (names.contains("reminders") || isGivenUp) {
       giveUp(part, advice);
     } else if (advice.contains("nothing tries its stored messages")) {
       project.deploy(part);

@@ -65,6 +65,7 @@ final class Pod implements AutoCloseable {
   boolean heartbeatIsDue;
 
   final ConfigurableApplicationContext beans;
+  private final Supplier<Database> database;
   private final CamelContext camel;
   private final ManualWorkers workers;
   private boolean running;
@@ -74,6 +75,7 @@ final class Pod implements AutoCloseable {
   Pod(String name, Path folder, Supplier<Database> database, Map<String, Object> environment) {
     this.name = name;
     this.folder = folder;
+    this.database = database;
     Map<String, Object> all = new HashMap<>(environment);
     all.put("twinbox.topic-dir", folder);
     all.put("spring.datasource.url", database.get().url);
@@ -138,7 +140,10 @@ final class Pod implements AutoCloseable {
     crashed = false;
     RestoreCheck memory = beans.getBean(RestoreCheck.class);
     invokeMethod(memory, "forget");
-    pauses().forEach(pause -> setField(pause, "id", UUID.randomUUID()));
+    for (Pause pause : pauses()) {
+      setField(pause, "id", UUID.randomUUID());
+      setField(pause.hold(), "address", "host" + database.get().address);
+    }
     reconnect();
     beans
         .getBeanFactory()
@@ -192,10 +197,11 @@ final class Pod implements AutoCloseable {
                 == null);
   }
 
-  void dispatch() {
+  /** Returns false if the pod is not allowed to publish. */
+  boolean dispatch() {
     work("dispatch", () -> poll("dispatch-scheduled"));
     work("dispatch", () -> poll("dispatch"));
-    work("dispatch", () -> poll("dispatch-ordered"));
+    return work("dispatch", () -> poll("dispatch-ordered"));
   }
 
   boolean deliver(PubsubMessage message) {

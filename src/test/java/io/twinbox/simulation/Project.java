@@ -1,5 +1,6 @@
 package io.twinbox.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.test.util.ReflectionTestUtils.getField;
 import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
 
@@ -71,6 +72,7 @@ final class Project implements AutoCloseable {
     boolean isQuiet;
     boolean isLoadedNightly;
     boolean isForgotten;
+    boolean hasIgnoredSchedule;
 
     Source(String name, String topic, String schedule, Instant from) {
       super(name, topic);
@@ -147,6 +149,7 @@ final class Project implements AutoCloseable {
   final Map<String, Object> environment = new HashMap<>();
   final List<String> story = new ArrayList<>();
   Instant now = Instant.parse("2026-01-10T11:00:00Z");
+  boolean hasUnconfirmedAddress;
   private int lastMessageId;
 
   Project(Path root, Database database, Database otherDatabase) {
@@ -263,13 +266,15 @@ final class Project implements AutoCloseable {
     }
   }
 
-  /** Adds an order to the source's table. A service also emits it, to the given topic. */
+  /** Adds an order to the source's table. A service also emits or schedules it. */
   Order place(Source source, Instant at, String topic) {
     Order order = new Order(orders.size(), source, at);
     orders.add(order);
     source.orders.add(order);
     load(source);
-    if (source.schedule == null) {
+    if (source.schedule == null && at.isAfter(now)) {
+      schedule(order, at);
+    } else if (source.schedule == null) {
       databaseOf(source)
           .jdbc
           .queryForList(
@@ -280,6 +285,15 @@ final class Project implements AutoCloseable {
               "customer-" + order.number % 3);
     }
     return order;
+  }
+
+  void schedule(Order order, Instant due) {
+    database.jdbc.queryForList(
+        "SELECT outbox_schedule(?, CAST(? AS text), event_key => ?, due_at => CAST(? AS timestamptz))",
+        order.source.topic,
+        order.payload(),
+        "" + order.number,
+        due.toString());
   }
 
   void load(Source source) {
@@ -300,6 +314,7 @@ final class Project implements AutoCloseable {
 
   private Map<String, Object> publish(List<?> events, Part publisher) {
     Object topic = publisher.settings.getOrDefault("twinbox.dispatch.topic", publisher.topic);
+    assertThat(hasUnconfirmedAddress && !publisher.isElsewhere).as("A copy publishes").isFalse();
     List<String> ids = new ArrayList<>();
     for (Object event : events) {
       ids.add("" + ++lastMessageId);
@@ -368,11 +383,11 @@ final class Project implements AutoCloseable {
   void flow() {
     tick();
     for (Part part : parts) {
-      String queued = "SELECT FROM pubsub_outbox_queue WHERE topic_name = ?";
-      while (part.pod != null
-          && part.routes.contains("dispatch")
-          && !databaseOf(part).jdbc.queryForList(queued, part.topic).isEmpty()) {
-        part.pod.dispatch();
+      String due =
+          "SELECT FROM (SELECT topic_name FROM pubsub_outbox_queue UNION SELECT topic_name FROM pubsub_outbox_scheduled WHERE due_at <= now()) AS due WHERE topic_name = ?";
+      boolean mayPublish = part.pod != null && part.routes.contains("dispatch");
+      while (mayPublish && !databaseOf(part).jdbc.queryForList(due, part.topic).isEmpty()) {
+        mayPublish = part.pod.dispatch();
       }
     }
     long oldest = now.minus(Duration.ofDays(7)).getEpochSecond();

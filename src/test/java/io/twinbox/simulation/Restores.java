@@ -20,6 +20,8 @@ final class Restores {
   private enum Way {
     COPY,
     SNAPSHOT,
+    /** The pods are stopped, and then started with the address of a snapshot. */
+    NEW_ADDRESS,
     /**
      * A snapshot is restored while all pods are stopped, so Twinbox cannot detect the restore. The
      * operator must run the recovery steps before starting the pods.
@@ -91,14 +93,13 @@ final class Restores {
         Run.pick(
             List.of(machines.databases(), List.of(machines.inbox), List.of(machines.outbox)),
             choice);
-    Way way =
-        Run.pick(List.of(Way.COPY, Way.SNAPSHOT, Way.COPY, Way.SNAPSHOT_WITHOUT_PODS), choice / 3);
+    Way way = Run.pick(List.of(Way.values()), choice / 3);
     int omission = choice / 12 % 12 - 1;
     forgotten = omission >= 0 && omission < FORGETTABLE.size() ? FORGETTABLE.get(omission) : null;
     List<Pod> running = machines.pods.stream().filter(Pod::isRunning).toList();
     world.pass(Duration.ofSeconds(10));
     running.forEach(Pod::heartbeat);
-    if (way == Way.SNAPSHOT_WITHOUT_PODS) {
+    if (way == Way.NEW_ADDRESS || way == Way.SNAPSHOT_WITHOUT_PODS) {
       running.forEach(Pod::stop);
     }
     world.pass(Duration.ofMinutes(2));
@@ -109,6 +110,14 @@ final class Restores {
     world.produceIsDue = true;
     world.tick();
     running.forEach(Pod::reconnect);
+    if (way == Way.NEW_ADDRESS) {
+      restored.forEach(database -> database.address++);
+      running.forEach(Pod::start);
+      world.story.count(way);
+      if (!operator.hasAlert("twinbox_hold")) {
+        throw new Model.Violation("Missing alarm", "the snapshot is not on hold");
+      }
+    }
     machines.pods.forEach(Pod::heartbeat);
     world.check();
     lost =

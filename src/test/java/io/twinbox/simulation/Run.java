@@ -151,6 +151,7 @@ final class Run {
       case PAUSE -> operator.pause(choice);
       case RESUME -> operator.resume(changes.pausedForDiscards);
       case CANCEL -> changes.cancel(choice);
+      case MOVE_SCHEDULE -> changes.moveSchedule(choice);
       case DISCARD -> changes.discard(choice);
       case ERASE -> changes.erase(choice);
       case REPUBLISH -> changes.republish(choice);

@@ -50,7 +50,7 @@ class SimulationTest {
 
     assertThat(effects.keySet())
         .containsAll(Stream.of(Kind.values()).map(Kind::name).toList())
-        .contains("balanced", "different", "not final")
+        .contains("balanced", "different", "not final", "NEW_ADDRESS")
         .contains("accept-name", "backfill", "outbox-replay", "outbox-republish", "pause", "resume")
         .contains(
             "call-answer", "call-never-made", "call-repeat", "call-same-account", "call-settle")
@@ -183,6 +183,16 @@ class SimulationTest {
   @Test
   void scheduledRemindersAreSentExactlyOnceDespiteADatabaseRestore() {
     assertHolds("REMINDERS BACK_UP EVENT FLOW DAYS_PASS FLOW DAYS_PASS FLOW RESTORE");
+  }
+
+  @Test
+  void aSnapshotAtANewAddressChargesNobodyTwice() {
+    assertHolds("EVENT FLOW BACK_UP EVENT FLOW DAYS_PASS RESTORE:6");
+  }
+
+  @Test
+  void schedulingAKnownKeyForAnotherDayRaisesAnAlarmAndChargesOnce() {
+    assertHolds("SCHEDULED_EVENT MOVE_SCHEDULE");
   }
 
   private static Map<String, Integer> runSeeds(long first, long last) {

@@ -34,10 +34,16 @@ final class Truth {
   Truth(Project project) {
     for (Source source : project.all(Source.class)) {
       findUnbilled(project, source);
+      if (source.hasIgnoredSchedule) {
+        wrong.put(source.name + " believes that it has moved an event", true);
+      }
       if (project.running(Source.class).stream()
           .anyMatch(it -> it != source && it.topic.equals(source.topic))) {
         wrong.put(source.topic + " has a frequent and a rare query", false);
       }
+    }
+    if (project.hasUnconfirmedAddress) {
+      wrong.put("the database may be a snapshot", true);
     }
     String due = "SELECT FROM pubsub_outbox_scheduled WHERE due_at < now()";
     if (!project.database.jdbc.queryForList(due).isEmpty()) {
