@@ -168,6 +168,22 @@ class OpenFaultsTest extends TotalsTestBase {
     assertThat(trouble()).containsExactly("ledger/revenue different needs repair");
   }
 
+  @Test
+  void anEmptyPartOfATimeRangeThatHasJustBalancedRaisesNoAlarm() throws IOException {
+    row("C-1", "EUR", "20", "20", daysAgo(9));
+    published("applied", daysAgo(3), true);
+    assertThat(result("--from=" + daysAgo(10), "--until=" + daysAgo(2))).isEqualTo("balanced");
+
+    reconcile("--from=" + daysAgo(5), "--until=" + daysAgo(2));
+    reconcile("--from=" + daysAgo(5), "--until=" + daysAgo(1));
+
+    assertThat(
+            jdbc.queryForList(
+                "SELECT is_excused FROM reconcile_result WHERE name = 'revenue' AND result = 'nothing compared' ORDER BY id",
+                Boolean.class))
+        .containsExactly(true, false);
+  }
+
   private void runFiveDaysAgo(String nextRun) {
     jdbc.update(
         """

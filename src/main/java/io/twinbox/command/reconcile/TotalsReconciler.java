@@ -31,6 +31,9 @@ public final class TotalsReconciler {
   private static final String QUERY_LIMIT = "twinbox.produce.max-bytes-billed";
   private static final String DAILY_LIMIT = "twinbox.produce.max-bytes-billed-per-day";
   private static final int RECORDED_DIFFERENCES = 10;
+  private static final String WAS_BALANCED = SqlResources.read("sql/reconcile/was-balanced.sql");
+  private static final String RECORDED_AS_IS =
+      "SELECT result = :result FROM reconcile_result WHERE consumer = :consumer AND name = :name ORDER BY checked_at DESC LIMIT 1";
   private static final String HELD_BACK =
       "The query with the source %s runs more rarely than this topic gets other events. The totals differ, either by its unread rows or by wrong amounts. To find out, look at those rows with preview, run the query if they may be billed, and reconcile again. To prevent this, run it every day, or move it to a topic of its own. That is a rename: follow docs/reconcile.md#a-frequent-and-a-rare-query, or its old rows are billed again.";
   private static final String UNEXPLAINED =
@@ -142,12 +145,13 @@ public final class TotalsReconciler {
         isDeployed ? null : Folders.totalsHash(pair.folder(), pair.name()),
         switch (balance.result()) {
           case DIFFERENT -> Map.of("findings", List.of(since + " " + balance.comparison().hash));
-          case NOTHING_COMPARED -> nothingCompared(settled.is("has_applied"));
+          case NOTHING_COMPARED ->
+              nothingCompared(settled.is("has_applied") && !is(balance, WAS_BALANCED));
           // If no row of the time range has been due yet, excuse the run, so it raises no alarm.
           case NOT_FINAL -> Map.of("is_excused", isOnTime && !endsWhereSettled && !isHeldBack);
           default -> Map.of();
         });
-    if (!isDeployed && !isRecordedAsIs(balance)) {
+    if (!isDeployed && !is(balance, RECORDED_AS_IS)) {
       report.accept(
           "The totals named %s are not the deployed ones, so this result ends no alarm."
               .formatted(pair.name()));
@@ -276,9 +280,7 @@ public final class TotalsReconciler {
     return new Balance(consumer, pair.name(), since, until, result, reason, comparison);
   }
 
-  private boolean isRecordedAsIs(Balance balance) {
-    String sql =
-        "SELECT result = :result FROM reconcile_result WHERE consumer = :consumer AND name = :name ORDER BY checked_at DESC LIMIT 1";
+  private boolean is(Balance balance, String sql) {
     MapSqlParameterSource row = new MapSqlParameterSource(balance.summary());
     return jdbc.queryForObject(sql, row.addValue("consumer", balance.consumer()), Boolean.class);
   }
