@@ -71,6 +71,9 @@ final class OnCall {
       // This is the step of docs/restore.md for the same database at a new address.
       run("twinbox restore --nothing-lost --reason=WHY --yes");
       project.hasUnconfirmedAddress = false;
+      // The nightly reconcile has waited for the hold to end.
+      project.passUntil(project.now.plusSeconds(5));
+      project.reconcileIfDue();
     } else if (advice.contains("accept-changed")) {
       commit("accept-changed", advice);
       project.all(Source.class).forEach(it -> it.hasIgnoredSchedule = false);
