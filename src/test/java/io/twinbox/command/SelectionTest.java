@@ -92,6 +92,13 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
+  void aConsumerBesideItsTopicsFolderDoesNotMakeTheTopicAmbiguous() throws IOException {
+    consumer("mail", "orders", "mail", "payload.id");
+
+    assertThat(rows("who --topic orders", "who")).containsExactly("orders||attributes.outbox_id");
+  }
+
+  @Test
   void aRepairAffectsOnlyTheConsumerSelectedOnTheCommandLine() throws IOException {
     repair("inbox-replay --topic stock --consumer ledger");
     assertThat(replayed()).containsExactly("stock-ledger");

@@ -86,7 +86,14 @@ public final class NamedFolders {
           .filter(it -> it.source.equals(wanted.source()))
           .toList();
     } else if (wanted.consumer() == null) {
-      return best(folders.stream().filter(Named::isTopic).toList(), Named::topic, wanted.topic());
+      List<Named> found =
+          best(folders.stream().filter(Named::isTopic).toList(), Named::topic, wanted.topic());
+      // A consumer's folder stands for its topic only if the topic has no folder of its own.
+      List<Named> own =
+          found.stream().filter(it -> it.consumer.isEmpty() || Folders.hasQuery(it.dir)).toList();
+      return own.size() == 1 && found.stream().allMatch(it -> it.topic.equals(own.get(0).topic))
+          ? own
+          : found;
     }
     String topic = fullName(wanted.topic());
     return best(
