@@ -31,7 +31,8 @@ public final class Hold {
   private final String consumer;
   private volatile State state = new State(false, null, 0, 0);
   private String instance;
-  private String address;
+  private final String address;
+  private boolean isAddressRecorded;
   private long beat;
 
   /** Tracks the hold for a consumer, or for the dispatcher if {@code consumer} is empty. */
@@ -74,15 +75,17 @@ public final class Hold {
     if (begins) {
       log.error("{} has stopped, because the database is on hold. {}", part, row.why);
     } else if (before.isHeld && !isHeld) {
+      // The command restore forgets the addresses, because the database may have moved.
+      isAddressRecorded = false;
       log.info("The hold has ended, and {} continues", part);
     }
   }
 
   private void checkDatabase(UUID process) {
     try {
-      if (address != null) {
+      if (address != null && !isAddressRecorded) {
         jdbc.sql("SELECT twinbox_check_address(?)").param(address).query().singleRow();
-        address = null;
+        isAddressRecorded = true;
       }
       jdbc.sql("SELECT twinbox_check_database(nullif(?, ''), ?, NULL)")
           .params(instance, process)

@@ -89,6 +89,19 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
+  void aServiceThatRunsThroughARestoreRecordsItsAddressAgain() {
+    Pause service = serveAt("db/shop");
+    isHeldAfter(null, "operator");
+    service.refresh();
+    jdbc.execute("SELECT twinbox_end_hold(held_at, NULL, 'restored') FROM twinbox_hold");
+    service.refresh();
+    service.refresh();
+    jdbc.execute("UPDATE twinbox_process SET seen_at = pg_postmaster_start_time()");
+
+    assertThat(serveAt("snapshot/shop").allowsWork()).isFalse();
+  }
+
+  @Test
   void aProxyOnLoopbackNeedsAnInstanceName() {
     JdbcClient client = JdbcClient.create(jdbc);
     String proxy = "localhost:1/shop";
