@@ -1623,8 +1623,9 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_ids(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS text[]
 --   Splits an operator's list of ids, but keeps a line whole if it is a known key. Fails if a key would be split into ids
---   that select something else.
---   Defined in V67.
+--   that select something else. A line such as "ACME, Inc." may also be the key of an event that does not exist, so it is a
+--   list only if all of its parts are known.
+--   Defined in V67, V68.
 
 -- twinbox_is_held(its_consumer text) RETURNS boolean
 --   Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has
@@ -1750,5 +1751,6 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_versions(action text, ids text[]) RETURNS text[]
 --   Locks what a repair would change, and returns a hash of each part's state. The console commits only the parts whose hash
---   is that of the dry run. An automatic retry that fails in the same way, and has no effect, leaves the hash as it is.
---   Defined in V67.
+--   is that of the dry run. An automatic retry that fails in the same way leaves the hash as it is, unless the operator says
+--   that no attempt has had an effect.
+--   Defined in V67, V68.

@@ -8,15 +8,13 @@ WITH topic (name) AS (
 consumer AS (
   SELECT * FROM twinbox_consumers(:topic, :consumer, :key_parts)
 ),
-reading AS (
+named AS (
   SELECT r.*
   FROM topic,
        LATERAL (SELECT * FROM twinbox_consumers(name, :consumer, :key_parts) UNION SELECT :consumer, :key_parts) AS c,
        twinbox_readings(name, :source, c.consumer, coalesce(c.key_parts, 'attributes.outbox_id'), ARRAY[CAST(:for AS text)]) AS r
-),
--- A plain number finds a stored message only as one of its several meanings.
-named AS (
-  SELECT * FROM reading WHERE EXISTS (SELECT FROM reading WHERE is_known AND (kind <> 'stored' OR value <> given)) OR kind <> 'stored'
+  -- A plain number never finds a stored message.
+  WHERE kind <> 'stored' OR value <> given
 ),
 received AS (
   SELECT coalesce(inbox_event_id(attributes), (SELECT event FROM named WHERE stored = l.id ORDER BY event LIMIT 1), twinbox_uuid(idempotency_key)) AS event,

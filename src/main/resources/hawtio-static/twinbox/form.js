@@ -91,7 +91,7 @@ export function OperationForm({ operation, consumer, initial, given = {}, danger
     if (busy) return;
     setBusy('dry run');
     // Some repairs skip what has been decided for the same reason, so use a reason that no commit can have had.
-    const all = reasonField ? { ...values, reason: `dry run at ${Date.now()}`, 'dry run': '' } : values;
+    const all = reasonField ? { ...values, reason: `dry run at ${new Date().toISOString()}`, 'dry run': '' } : values;
     setAnswer({ ...await run(processes, operation.name, all, { consumer }), values });
     setBusy('');
   }

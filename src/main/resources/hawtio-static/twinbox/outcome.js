@@ -15,7 +15,7 @@ export const changedEvents = ({ first, ids }) => first.length > 0 && h('div', { 
     Consumer: (row) => row.consumer,
     Id: (row) => row.id !== row.name && h('code', { className: 'twinbox-name twinbox-subtle' }, row.id),
   }),
-  ids.length > first.length && h('p', null, `And ${number(ids.length - first.length)} more.`));
+  ids.length > first.length && h('p', null, `The list has the first ${first.length}. There are ${number(ids.length - first.length)} more.`));
 
 /** @param {{repair: number}} props */
 export function Outcome({ repair }) {

@@ -89,6 +89,11 @@ public record Repair(
   }
 
   String nameOf(String id) {
-    return first.stream().filter(it -> it.id.equals(id)).map(Item::name).findAny().orElse(id);
+    return switch (action) {
+      case "resume" -> "The pause";
+      case "produce_allow" -> "The allowance";
+      case "produce_set_watermark" -> "The watermark";
+      default -> first.stream().filter(it -> it.id.equals(id)).map(Item::name).findAny().orElse(id);
+    };
   }
 }

@@ -152,7 +152,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     List<String> lines = new ArrayList<>();
     String part = dryRun.action().startsWith("outbox") ? "outbox" : "inbox";
     for (String id : Iterables.limit(ids, 10)) {
-      String name = dryRun.action().equals("resume") ? "The pause" : dryRun.nameOf(id);
+      String name = dryRun.nameOf(id);
       String now =
           id.startsWith("stored:") || part.equals("outbox")
               ? " Its state is now: %s."
@@ -163,7 +163,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     if (ids.size() > 10) {
       lines.add("%d more have changed, and were left alone.".formatted(ids.size() - 10));
     }
-    return lines;
+    return lines.stream().distinct().toList();
   }
 
   /** Puts the event key or the message key in front of an id that Twinbox has made. */

@@ -219,9 +219,9 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void searchListsEveryMatchOfAnAmbiguousId() {
+  void searchFindsAStoredMessageOnlyWithItsPrefix() {
     run("search", "--for=1", "--json");
-    assertThat(out.toString()).contains(order(1), order(3));
+    assertThat(out.toString()).contains(order(1)).doesNotContain(order(3));
 
     run("search", "--for=stored:1", "--json");
     assertThat(out.toString()).contains(order(3)).doesNotContain(order(1));

@@ -108,10 +108,12 @@ class OddKeysTest extends CommandTestBase {
 
     assertThat(selectedBy("2028 0012")).containsExactly("stored:1");
     assertThat(selectedBy("2029 0012")).isEmpty();
-    assertThat(selectedBy("ACME, Inc./1", "ACME, Inc./2"))
+    assertThat(selectedBy(" ACME, Inc./1", "\"ACME, Inc./2\""))
         .containsExactlyInAnyOrder("stored:3", "stored:4");
     assertThat(selectedBy("2028 0012,B, C")).isEmpty();
     assertThat(err.toString()).contains("The id 'B, C' is ambiguous");
+    assertThat(selectedBy("B, Inc./3")).isEmpty();
+    assertThat(selectedBy("B, 2028 0012")).hasSize(2);
   }
 
   @Test

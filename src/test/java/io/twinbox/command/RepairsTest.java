@@ -131,7 +131,8 @@ class RepairsTest extends CommandTestBase {
   @Test
   void aRetryThatFailsInTheSameWayDoesNotStopACommit() throws IOException {
     String retry =
-        "UPDATE transactional_inbox_dead_letter SET due_at = now(), failures = failures + 1, attempts = attempts + 1, last_dead_at = now()";
+        "UPDATE transactional_inbox_dead_letter SET due_at = now(), failures = failures + 1, attempts = attempts + 1, last_dead_at = now(); "
+            + CALL.formatted("open_calls = open_calls + 1");
     jdbc.execute(retry);
 
     assertThat(commitAfter(() -> jdbc.execute(retry), "inbox-discard", "ids", "INV-1").repair())
@@ -157,6 +158,10 @@ class RepairsTest extends CommandTestBase {
                 .repair())
         .isNull();
     assertThat(count("twinbox_audit")).isZero();
+    assertThat(
+            commitAfter(() -> repair("produce-allow --events=3"), "produce-allow", "events", "500")
+                .repair())
+        .isNull();
   }
 
   @Test

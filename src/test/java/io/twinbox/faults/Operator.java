@@ -28,7 +28,7 @@ record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker che
         repair("inbox_replay(ARRAY[?], 'fixed')", id);
       } else if (charge.isPresent()) {
         repair("call_answer(?, ?, 'found')", id, charge.get().response());
-      } else if (!repair("call_repeat(ARRAY[?], true, 'not found')", id)) {
+      } else if (!repair("call_repeat(ARRAY[?], true, 'not found at ' || now())", id)) {
         // The call of a killed pod counts as in flight for ten minutes, so cut that wait short.
         jdbc.update(
             "UPDATE transactional_inbox_call SET running = '{}' WHERE idempotency_key = ? AND now() - interval '15 s' > ALL (running)",

@@ -369,7 +369,8 @@ class RollingUpgradeTest extends TwinboxTest {
       if (charge.isPresent()) {
         jdbc.queryForList("SELECT call_answer(?, ?, 'found')", call.get("id"), charge.get());
       } else {
-        jdbc.queryForList("SELECT call_repeat(ARRAY[?], true, 'not found')", call.get("id"));
+        jdbc.queryForList(
+            "SELECT call_repeat(ARRAY[?], true, 'not found at ' || now())", call.get("id"));
       }
     }
   }
