@@ -562,13 +562,13 @@ class TestCommandTest {
             """);
     databaseUrl = url;
 
-    assertThat(run("test", "--from", "1")).isZero();
+    assertThat(run("test", "--from", "stored:1")).isZero();
 
     assertThat(out.toString())
         .isEqualTo(
             """
             # It failed: reserve.sql: no item
-            - name: Event 1 is applied
+            - name: Event stored:1 is applied
               events:
                 - payload:
                     item: null
@@ -609,7 +609,7 @@ class TestCommandTest {
 
     key = "message-id";
 
-    assertThat(run("test", "--from", "1")).isZero();
+    assertThat(run("test", "--from", "stored:1")).isZero();
 
     assertThat(out.toString()).contains("message_id: m1");
     String expect = "pubsub_outbox: [{payload: !!binary AP8=, attributes: {size: '~'}}]";

@@ -101,8 +101,8 @@ class OperateTest extends DeployedTest {
 
     // A script may not find any ids.
     assertThat(run("inbox-replay", "", "null", "INC-7").toString()).contains("\"requested\":0");
-    assertThat(run("inbox-replay", "no_bad_effect", "", "INC-7"))
-        .isEqualTo(JSON.readTree("[{\"requested\": 1}]"));
+    assertThat(run("inbox-replay", "no_bad_effect", "", "INC-7").toString())
+        .startsWith("[{\"requested\":1,\"items\":[{\"name\":");
 
     eventually().untilAsserted(() -> assertThat(effects()).contains("bad letter"));
     assertThat(run("audit", "", "").get(0))
@@ -209,10 +209,10 @@ class OperateTest extends DeployedTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "outbox-republish||not a time||why|invalid input syntax for type timestamp",
+        "outbox-republish||not a time||why|'not a time' is not a valid value for since",
         "outbox-discard||why|ids is missing: The events: their ids",
         "outbox-discard|00000000-0000-0000-0000-000000000000| |reason is missing",
-        "outbox-dead||many|invalid input syntax for type bigint: \"many\"",
+        "outbox-dead||many|'many' is not a valid value for limit",
         "produce-set-watermark|2026-01-01|why|has no watermark yet"
       })
   void anInvalidArgumentIsExplained(String call) throws Exception {

@@ -143,6 +143,7 @@ final class Pod implements AutoCloseable {
     for (Pause pause : pauses()) {
       setField(pause, "id", UUID.randomUUID());
       setField(pause.hold(), "address", "host" + database.get().address);
+      setField(pause.hold(), "isAddressRecorded", false);
     }
     reconnect();
     beans
