@@ -6,7 +6,7 @@ import io.twinbox.config.Schedule;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.query.QueryCheck;
+import io.twinbox.produce.query.QueryDelay;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -62,6 +62,6 @@ final class ScheduleCheck {
             .map(ZoneId::of)
             .findFirst()
             .orElse(ZoneOffset.UTC);
-    return QueryCheck.delay(sql).filter(delay -> schedule.missesMonth(zone, delay)).isPresent();
+    return QueryDelay.of(sql).filter(delay -> schedule.missesMonth(zone, delay)).isPresent();
   }
 }

@@ -2,12 +2,9 @@ package io.twinbox.produce.query;
 
 import static io.twinbox.produce.query.Token.SINCE;
 
-import com.google.common.collect.Iterables;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
 import io.twinbox.produce.query.Select.Use;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,10 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,7 +23,7 @@ import java.util.stream.Stream;
 public final class QueryCheck {
 
   private static final String UNTIL = "@UNTIL";
-  private static final String CLOCK = "CURRENT_(TIMESTAMP|DATETIME|DATE|TIME)";
+  static final String CLOCK = "CURRENT_(TIMESTAMP|DATETIME|DATE|TIME)";
   private static final String UNSTABLE =
       String.join("|", "GENERATE_UUID|RAND|SESSION_USER", CLOCK, SINCE, UNTIL);
 
@@ -41,35 +35,16 @@ public final class QueryCheck {
       "SUM|COUNT|COUNTIF|AVG|MIN|MAX|MIN_BY|(STRING|ARRAY|ARRAY_CONCAT)_AGG|(LOGICAL|BIT)_(AND|OR|XOR)|APPROX_.*|(STDDEV|VAR|PERCENTILE)_.*|STDDEV|VARIANCE|LAG";
 
   private static final String NUMBERING = "ROW_NUMBER|RANK|DENSE_RANK";
-  private static final String COMPARISON = "[<>]=?|=|BETWEEN";
   private static final String PERIOD_END =
       ".*(DAY|WEEK|MONTH|QUARTER|YEAR|PERIOD|CYCLE)_END.*|END_OF_.*|DUE_.*|EXPIR.*";
   private static final String ARRIVAL =
       ".*(CREAT|UPDAT|MODIF|LOAD|INSERT|INGEST|ARRIV|RECEIV|_PARTITION).*";
 
-  private static final Pattern INTERVAL =
-      Pattern.compile("(?i)INTERVAL\\s+(\\d{1,6})\\s+(SECOND|MINUTE|HOUR|DAY)\\b");
-  private static final Pattern SHIFTED_CLOCK =
-      Pattern.compile("(?i)" + CLOCK + "(\\([^()]*\\))?\\s*[,-]\\s*" + INTERVAL);
-
-  /** Another way to wait for the clock: TIMESTAMP_DIFF(CURRENT_TIMESTAMP(), ts, HOUR) >= 1. */
-  private static final Pattern AGE =
-      Pattern.compile(
-          "(?i)\\w+_DIFF\\(\\s*"
-              + CLOCK
-              + "(\\([^()]*\\))?\\s*,(?<time>[^;]{1,200}?),\\s*(?<unit>\\w+)\\s*\\)\\s*>=?\\s*(?<count>\\d+)");
-
-  /** A longer interval is an age, as in a reminder after 30 days, and not a wait for late rows. */
-  private static final int MAX_DAYS_OF_DELAY = 7;
-
-  /** A comparison in WHERE, ON, HAVING or QUALIFY. */
-  private record Condition(Select select, List<Token> tokens, List<Use> uses) {}
-
   private final String file;
   private final SqlText sql;
   private final Select query;
   private final List<Use> key;
-  private final List<Condition> conditions = new ArrayList<>();
+  private final List<Condition> conditions;
   private final Map<Select, Map<String, Condition>> sinceFilters = new HashMap<>();
   private final List<Finding> mistakes = new ArrayList<>();
 
@@ -78,10 +53,7 @@ public final class QueryCheck {
     this.sql = sql;
     query = Select.read(sql);
     key = query.trace("EVENT_KEY");
-    for (Select select : query.all()) {
-      Stream.of("FROM", "WHERE", "HAVING", "QUALIFY")
-          .forEach(clause -> conditions.addAll(conditions(select, select.clause(clause))));
-    }
+    conditions = Condition.allOf(query);
   }
 
   public static List<Finding> in(String file, SqlText sql) {
@@ -91,55 +63,6 @@ public final class QueryCheck {
     all.findPartialAggregates();
     all.findUntilAsNow();
     return all.mistakes.stream().distinct().sorted(Comparator.comparing(Finding::line)).toList();
-  }
-
-  /**
-   * Returns for how long after their time the query holds rows back, or empty if it does not wait
-   * for the clock at all.
-   */
-  public static Optional<Duration> delay(SqlText query) {
-    SqlText sql =
-        new SqlText(
-            AGE.matcher(query.uncommented())
-                .replaceAll("${time} < CURRENT_TIMESTAMP() - INTERVAL ${count} ${unit}"),
-            SqlText.Dialect.BIGQUERY);
-    List<String> waiting =
-        new QueryCheck("", sql)
-            .conditions.stream()
-                .filter(QueryCheck::waitsForClock)
-                .map(
-                    it ->
-                        sql.code()
-                            .substring(
-                                it.tokens.get(0).position(), Iterables.getLast(it.tokens).end()))
-                .toList();
-    // The query may also calculate its cut-off time elsewhere.
-    Stream<String> shifts = SHIFTED_CLOCK.matcher(sql.code()).results().map(MatchResult::group);
-    return waiting.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            Stream.concat(waiting.stream(), shifts)
-                .flatMap(text -> INTERVAL.matcher(text).results())
-                .map(
-                    it ->
-                        Duration.of(
-                            Long.parseLong(it.group(1)),
-                            ChronoUnit.valueOf(it.group(2).toUpperCase(Locale.ROOT) + "S")))
-                .filter(interval -> interval.toDays() <= MAX_DAYS_OF_DELAY)
-                .max(Comparator.naturalOrder())
-                .orElse(Duration.ZERO));
-  }
-
-  private static boolean waitsForClock(Condition condition) {
-    List<Token> tokens = condition.tokens;
-    int at = Token.indexOf(tokens, token -> token.is("[<>]=?"));
-    return at < tokens.size()
-        && has(
-            condition.select.trace(
-                tokens.get(at).is("<=?")
-                    ? tokens.subList(at, tokens.size())
-                    : tokens.subList(0, at)),
-            CLOCK);
   }
 
   private void report(Token at, String problem, String remedy) {
@@ -160,7 +83,7 @@ public final class QueryCheck {
         .forEach(
             token -> report(token, "rows outside this TABLESAMPLE may never be emitted", remedy));
     conditions.stream()
-        .flatMap(condition -> condition.tokens.stream())
+        .flatMap(condition -> condition.tokens().stream())
         .filter(token -> token.is("RAND") && token.inside() != null)
         .forEach(
             token ->
@@ -221,7 +144,8 @@ public final class QueryCheck {
             .filter(
                 use ->
                     !(use.token().is("MAX")
-                        && Use.shareColumn(use.select().trace(use.token().inside()), filter.uses)))
+                        && Use.shareColumn(
+                            use.select().trace(use.token().inside()), filter.uses())))
             .filter(
                 use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
             .toList();
@@ -238,23 +162,23 @@ public final class QueryCheck {
           partial.get(0).token(),
           "%s sees only the rows after @since (line %d), so its result depends on when produce runs"
               .formatted(
-                  written(partial.get(0).token()), sql.line(filter.tokens.get(0).position())),
+                  written(partial.get(0).token()), sql.line(filter.tokens().get(0).position())),
           "Compute it from all rows, filter the result by @since, as in HAVING MAX(updated_at) >= @since, and put a version into event_key. If the rows of a group always arrive together, add the filtered column to GROUP BY instead.");
     }
   }
 
   private static boolean keepsWholeGroup(Condition filter, List<Use> group) {
-    if (!Use.shareColumn(group, filter.uses)) {
+    if (!Use.shareColumn(group, filter.uses())) {
       return false;
     }
-    boolean isRounded = has(filter.uses, ".*_TRUNC|DATE");
+    boolean isRounded = has(filter.uses(), ".*_TRUNC|DATE");
     boolean isCoarser =
         texts(group).stream()
             .anyMatch(
-                unit -> unit.matches("#.*(WEEK|MONTH|QUARTER|YEAR)") && !has(filter.uses, unit));
+                unit -> unit.matches("#.*(WEEK|MONTH|QUARTER|YEAR)") && !has(filter.uses(), unit));
     return isRounded
         ? !isCoarser
-        : Collections.indexOfSubList(texts(filter.uses), texts(group)) >= 0;
+        : Collections.indexOfSubList(texts(filter.uses()), texts(group)) >= 0;
   }
 
   private static List<List<Use>> groupKeys(Use aggregate) {
@@ -287,10 +211,10 @@ public final class QueryCheck {
     select.branches().forEach(branch -> inherit(branch, "", found));
     select.sources().forEach((alias, source) -> inherit(source, alias, found));
     for (String clause : List.of("FROM", "WHERE")) {
-      for (Condition condition : conditions(select, select.clause(clause))) {
-        if (has(condition.uses, SINCE) && !Use.columns(condition.uses).isEmpty()) {
+      for (Condition condition : Condition.in(select, select.clause(clause))) {
+        if (has(condition.uses(), SINCE) && !Use.columns(condition.uses()).isEmpty()) {
           found.put(
-              names(condition.tokens).findFirst().map(Token::qualifier).orElse(""), condition);
+              names(condition.tokens()).findFirst().map(Token::qualifier).orElse(""), condition);
         }
       }
     }
@@ -314,7 +238,10 @@ public final class QueryCheck {
 
   private void findUntilAsNow() {
     List<Use> range =
-        conditions.stream().filter(c -> has(c.uses, SINCE)).flatMap(c -> c.uses.stream()).toList();
+        conditions.stream()
+            .filter(c -> has(c.uses(), SINCE))
+            .flatMap(c -> c.uses().stream())
+            .toList();
     List<Use> watermark = query.trace("WATERMARK");
     List<List<Use>> values = new ArrayList<>(List.of(watermark, query.trace("PAYLOAD")));
     for (Select select : query.all()) {
@@ -323,10 +250,10 @@ public final class QueryCheck {
           .forEach(array -> values.add(select.trace(List.of(array))));
     }
     values.removeIf(value -> has(value, CLOCK + "|LEAST|<=?"));
-    if (conditions.stream().noneMatch(condition -> has(condition.uses, CLOCK))) {
+    if (conditions.stream().noneMatch(condition -> has(condition.uses(), CLOCK))) {
       conditions.stream()
-          .filter(c -> has(c.uses, UNTIL) && usesUntilAsNow(c, range, watermark))
-          .forEach(c -> values.add(c.uses));
+          .filter(c -> has(c.uses(), UNTIL) && usesUntilAsNow(c, range, watermark))
+          .forEach(c -> values.add(c.uses()));
     }
     values.stream()
         .flatMap(List::stream)
@@ -341,7 +268,7 @@ public final class QueryCheck {
   }
 
   private static boolean usesUntilAsNow(Condition condition, List<Use> range, List<Use> watermark) {
-    List<Use> uses = condition.uses;
+    List<Use> uses = condition.uses();
     Set<String> columns = Use.columns(uses);
     if (columns.isEmpty() || has(uses, SINCE)) {
       return false;
@@ -353,8 +280,8 @@ public final class QueryCheck {
       return columns.stream().noneMatch(name -> name.matches(ARRIVAL));
     }
     // Find conditions that mistake @until for now, like `created_at < @until - INTERVAL 1 DAY`.
-    for (List<Token> tokens : Token.split(condition.tokens, COMPARISON)) {
-      List<Use> side = condition.select.trace(tokens);
+    for (List<Token> tokens : Token.split(condition.tokens(), Condition.COMPARISON)) {
+      List<Use> side = condition.select().trace(tokens);
       String shift = has(side, UNTIL) ? ".*_(SUB|DIFF)|-" : ".*_ADD|\\+";
       boolean isRounded = has(side, ".*_TRUNC") && has(uses, "[<>]");
       if ((has(side, shift) && (!has(range, shift) || isRounded))
@@ -363,21 +290,6 @@ public final class QueryCheck {
       }
     }
     return false;
-  }
-
-  private static List<Condition> conditions(Select select, List<Token> clause) {
-    List<Condition> conditions = new ArrayList<>();
-    for (List<Token> part : Token.split(clause, "AND|OR|NOT|ON|JOIN")) {
-      if (part.size() == 1
-          && part.get(0).text().isEmpty()
-          && part.get(0).inside() != null
-          && !part.get(0).isQuery()) {
-        conditions.addAll(conditions(select, part.get(0).inside()));
-      } else if (part.stream().anyMatch(token -> token.is(COMPARISON))) {
-        conditions.add(new Condition(select, part, select.trace(part)));
-      }
-    }
-    return conditions;
   }
 
   private static Stream<Token> names(List<Token> tokens) {

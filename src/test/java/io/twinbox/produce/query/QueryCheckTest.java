@@ -104,7 +104,7 @@ class QueryCheckTest {
       assertThatCode(
               () -> {
                 mistakes(query.toString());
-                QueryCheck.delay(query);
+                QueryDelay.of(query);
               })
           .as("seed %d: %s", SEED, query)
           .doesNotThrowAnyException();
