@@ -56,7 +56,7 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
                 || value instanceof Double
                 || value instanceof Float
                 || (value instanceof String text && FRACTION.matcher(text).matches());
-    BigDecimal number = mayBeRounded ? TypedValues.parse(value.toString()) : null;
+    BigDecimal number = mayBeRounded ? NumberText.parse(value.toString()) : null;
     if (number == null || number.signum() == 0) {
       return;
     }

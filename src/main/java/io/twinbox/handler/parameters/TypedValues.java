@@ -1,5 +1,11 @@
 package io.twinbox.handler.parameters;
 
+import static io.twinbox.handler.parameters.NumberText.INTEGER_BITS;
+import static io.twinbox.handler.parameters.NumberText.asInteger;
+import static io.twinbox.handler.parameters.NumberText.isNumber;
+import static io.twinbox.handler.parameters.NumberText.parse;
+import static io.twinbox.handler.parameters.NumberText.plain;
+import static io.twinbox.handler.parameters.NumberText.skipDigits;
 import static java.util.Collections.singleton;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -35,12 +41,6 @@ record TypedValues(
 
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
-
-  private static final Map<String, Integer> INTEGER_BITS =
-      Map.of("int2", 15, "int4", 31, "int8", 63);
-
-  /** The longest string to parse as a number in Java, because parsing takes quadratic time. */
-  private static final int MAX_DIGITS = 1000;
 
   private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
@@ -256,15 +256,6 @@ record TypedValues(
     return new Literal(whole, asInteger(number, integer) == null ? "int8" : integer);
   }
 
-  private static String asInteger(BigDecimal number, String type) {
-    BigDecimal digits = number.stripTrailingZeros();
-    return digits.scale() <= 0
-            && digits.scale() > -20
-            && digits.toBigInteger().bitLength() <= INTEGER_BITS.get(type)
-        ? digits.toPlainString()
-        : null;
-  }
-
   /**
    * Converts a date or time. A time must have a time zone if and only if its SQL type has one,
    * unless the SQL casts the parameter explicitly.
@@ -345,41 +336,6 @@ record TypedValues(
         || type.equals("text")
             && types.accepts(database, i, "bytea")
             && !types.accepts(database, i, ParameterTypes.PROBE_TYPE);
-  }
-
-  /** Strings such as "007" and "1e5" do not count as numbers, because they are probably ids. */
-  private static boolean isNumber(Object value) {
-    if (!(value instanceof String text)) {
-      return value instanceof Number;
-    }
-    int start = text.startsWith("-") ? 1 : 0;
-    int point = skipDigits(text, start);
-    int end = text.startsWith(".", point) ? skipDigits(text, point + 1) : point;
-    return point > start
-        && (point == start + 1 || text.charAt(start) != '0')
-        && end != point + 1
-        && end == text.length()
-        && end <= MAX_DIGITS;
-  }
-
-  private static int skipDigits(String text, int start) {
-    int i = start;
-    while (i < text.length() && text.charAt(i) >= '0' && text.charAt(i) <= '9') {
-      i++;
-    }
-    return i;
-  }
-
-  static BigDecimal parse(String text) {
-    try {
-      return text.length() > MAX_DIGITS ? null : new BigDecimal(text.strip());
-    } catch (NumberFormatException e) {
-      return null;
-    }
-  }
-
-  private static String plain(BigDecimal number) {
-    return Math.abs(number.scale()) > MAX_DIGITS ? number.toString() : number.toPlainString();
   }
 
   private static String json(Object value) {
