@@ -36,7 +36,7 @@ function Found({ wanted }) {
       [...new Set(result.rows.map((row) => row.event))].map((id) => h(Event, { key: id, rows: result.rows.filter((row) => row.event === id) })))
     : empty('Nothing found', h('div', { className: 'twinbox-stack' },
       h('p', null, 'No event of this topic has this id, message key or ordering key, and no event key of any topic begins with these whole words. '
-        + 'Upper and lower case must match. If the payload has been deleted, or the event is from 0.8.0 or earlier, enter its whole event key.'),
+        + 'Upper and lower case must match. If Twinbox no longer stores the key, as after the retention period, enter the whole event key.'),
       result.notes.map((note) => h('p', { key: note }, note))))));
 }
 

@@ -120,7 +120,7 @@ final class Scope {
     String own = topic.isEmpty() ? "the consumer " + consumer : "the topic " + topic;
     boolean isSelected = Selector.options(settings) != null;
     if (result.rows().isEmpty()) {
-      return "Searched the ids, message keys and ordering keys of %s, and the beginnings of event keys in %s. A beginning must not end in the middle of a word or number. Payloads are not searched. Upper and lower case must match. If an event's payload has been deleted, or it is from 0.8.0 or earlier, give its whole event key."
+      return "Searched the ids, message keys and ordering keys of %s, and the beginnings of event keys in %s. A beginning must not end in the middle of a word or number. Payloads are not searched. Upper and lower case must match. If Twinbox no longer stores an event's key, as after the retention period, give its whole event key."
           .formatted(
               (topic + consumer).isEmpty() ? "every topic" : own,
               isSelected ? "only " + own : "every topic");
