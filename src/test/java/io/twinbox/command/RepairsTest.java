@@ -282,6 +282,16 @@ class RepairsTest extends CommandTestBase {
   }
 
   @Test
+  void theConsoleSearchesTheAuditTrailOfEveryTopic() {
+    jdbc.execute(
+        "SELECT outbox_discard(ARRAY[outbox_put('payouts', 'x', event_key => 'P-1')], 'INC-7')");
+
+    assertThat(inConsole("audit", Map.of("page_search", "P-1"), false).rows())
+        .singleElement()
+        .satisfies(row -> assertThat(row).containsEntry("events", "P-1"));
+  }
+
+  @Test
   void aRepublishTakesIdsOrATimeButNotBoth() {
     assertThat(commit("outbox-republish --ids=INV-1 --since=2020-01-01")).isOne();
 
