@@ -14,11 +14,13 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Selects dead letters whose event keys look like lists, numbers or other events' ids. */
+@Tag("slow")
 class OddKeysTest extends CommandTestBase {
   private static final List<String> WORDS =
       List.of("1", "2", "2028", "0012", "ACME", "Inc.", "stored:1", "event:2", "a");

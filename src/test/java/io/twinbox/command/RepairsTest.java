@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests what a repair names, what a commit in the console leaves alone, and repairs that are
  * repeated.
  */
+@Tag("slow")
 class RepairsTest extends CommandTestBase {
   private static final String CALL =
       "UPDATE transactional_inbox_call SET %s WHERE idempotency_key = (SELECT key FROM inbox_message WHERE id = 1)";
