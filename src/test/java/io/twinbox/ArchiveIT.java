@@ -124,6 +124,15 @@ class ArchiveIT {
   }
 
   @Test
+  void onlyAServiceUsesTheOptimisingCompiler() throws IOException {
+    String level =
+        "JDK_JAVA_OPTIONS=-XX:+PrintFlagsFinal twinbox %s --help | grep ' TieredStopAtLevel '";
+
+    assertThat(run(0, level.formatted("serve"))).contains("= 4 ");
+    assertThat(run(0, level.formatted("check"))).contains("= 1 ");
+  }
+
+  @Test
   void withoutASuitableJavaTheLauncherSaysWhatToInstall() throws IOException {
     assertThat(run(127, "JAVA_HOME=/none twinbox"))
         .contains(

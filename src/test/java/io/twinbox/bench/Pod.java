@@ -29,9 +29,10 @@ final class Pod {
     return TwinboxProcess.java(routes, command.toArray(String[]::new));
   }
 
-  static TwinboxProcess.Launch ofJar(String routes, String jar) {
+  static TwinboxProcess.Launch ofJar(String routes, String jar, String... arguments) {
     List<String> command = jvmOptions(routes);
     command.addAll(List.of("-jar", jar));
+    command.addAll(List.of(arguments));
     return TwinboxProcess.java(routes, command.toArray(String[]::new));
   }
 

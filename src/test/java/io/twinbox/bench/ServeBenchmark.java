@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Measures the command serve with three topics and four consumers, using the JVM options of a
  * container with 1 GiB. The argument is the number of messages per round, or "folders" to compare 7
- * folders with 70.
+ * folders with 70, or "archive" and the path of bin/twinbox to compare it with the image's options.
  */
 public final class ServeBenchmark {
 
@@ -50,6 +50,8 @@ public final class ServeBenchmark {
       System.setProperty("local-postgres.connections", "300");
       new ServeBenchmark().measureCopies(1);
       new ServeBenchmark().measureCopies(10);
+    } else if (List.of(arguments).contains("archive")) {
+      new ServeBenchmark().compareWithImage(Path.of(arguments[1]).toRealPath());
     } else {
       new ServeBenchmark().run(arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20_000);
     }
@@ -62,6 +64,32 @@ public final class ServeBenchmark {
         .with(together.variables)
         .start()
         .ready();
+  }
+
+  private void compareWithImage(Path launcher) {
+    String root = project.root().toString();
+    String jar = launcher.resolve("../../libexec/twinbox-dev.jar").normalize().toString();
+    try (TwinboxProcess archive =
+            TwinboxProcess.java("archive")
+                .through("sh", "-c", "exec \"$0\" serve \"$1\"", launcher.toString(), root)
+                .with(together.variables)
+                .with("JAVA_HOME", System.getProperty("java.home"), "JAVA_TOOL_OPTIONS", "-Xmx614m")
+                .start()
+                .ready();
+        TwinboxProcess image =
+            Pod.ofJar("serve", jar, "serve", root).with(separate.variables).start().ready()) {
+      compare("the archive", "the image's options", 20_000, 6);
+    }
+  }
+
+  private void compare(String one, String other, int messages, int warmUps) {
+    for (int round = 1 - warmUps; round <= ROUNDS; round++) {
+      double ofOne = drain(together, messages);
+      double ofOther = drain(separate, messages);
+      System.out.printf(
+          "%s: %s %,.0f/s, %s %,.0f/s (%.2f)%n",
+          round < 1 ? "Warm-up" : "Round " + round, one, ofOne, other, ofOther, ofOne / ofOther);
+    }
   }
 
   private void run(int messages) throws Exception {
@@ -192,13 +220,7 @@ public final class ServeBenchmark {
                 project.path("invoices/ledger").toString())
             .start()) {
       pod.ready();
-      for (int round = 1 - WARM_UP_ROUNDS; round <= ROUNDS; round++) {
-        double ofService = drain(together, messages);
-        double ofPod = drain(separate, messages);
-        System.out.printf(
-            "%s: serve %,.0f/s, pod %,.0f/s (%.2f)%n",
-            round < 1 ? "Warm-up" : "Round " + round, ofService, ofPod, ofService / ofPod);
-      }
+      compare("serve", "pod", messages, WARM_UP_ROUNDS);
     }
   }
 
