@@ -28,7 +28,7 @@ public final class Pages implements Iterator<Map<String, Object>> {
   }
 
   long totalRows() {
-    return pages.peek().totalRows();
+    return pages.totalRows();
   }
 
   /** Returns the same rows, to be counted before these are used. */

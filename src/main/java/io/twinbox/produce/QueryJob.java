@@ -128,7 +128,7 @@ public final class QueryJob {
     // This executor needs no shutdown, because each thread ends after fetching one page.
     SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("bigquery-page-");
     threads.setDaemon(true);
-    threads.setConcurrencyLimit(ReadAhead.PAGES);
+    threads.setConcurrencyLimit(ReadAhead.REQUESTS);
     return new ReadAhead(source, threads);
   }
 

@@ -1,5 +1,6 @@
 package io.twinbox.produce;
 
+import com.google.common.collect.Lists;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -16,13 +17,17 @@ import java.util.concurrent.Executor;
  */
 final class ReadAhead implements Iterator<ReadAhead.Page> {
 
-  /** How many pages to prefetch. This also bounds memory, as a response has at most 10 MB. */
-  static final int PAGES = 6;
+  /** How many requests run ahead. This also bounds memory, as a response has at most 10 MB. */
+  static final int REQUESTS = 6;
 
   /** The target page size. Larger pages would exceed PostgreSQL's work_mem and spill to disk. */
   static final long PAGE_BYTES = 2_000_000;
 
-  static final int FIRST_PAGE_ROWS = 1_000;
+  /** Each request asks for several pages, so that a fast database does not wait for BigQuery. */
+  static final int PAGES_PER_REQUEST = 2;
+
+  /** Storing these rows should take as long as the next request. */
+  private static final int FIRST_ROWS = 10_000;
 
   /** The estimated memory overhead of a row, in addition to its values. */
   private static final int ROW_BYTES = 200;
@@ -53,41 +58,59 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
   private final Source source;
   private final Executor executor;
   private final Queue<Request> requests = new ArrayDeque<>();
+  private final Queue<Page> ready = new ArrayDeque<>();
   private long returned;
   private long requested;
 
   ReadAhead(Source source, Executor executor) {
     this.source = source;
     this.executor = executor;
-    // Request only one page at first, to learn the number and size of the rows.
-    request(FIRST_PAGE_ROWS, 1);
+    // Make only one request at first, to learn the number and size of the rows.
+    request(FIRST_ROWS, 1);
   }
 
   /** Returns whether a page is left. Even an empty result has one page, without rows. */
   @Override
   public boolean hasNext() {
-    return !requests.isEmpty();
+    return !ready.isEmpty() || !requests.isEmpty();
   }
 
   @Override
   public Page next() {
-    Page page = peek();
+    if (ready.isEmpty()) {
+      takeResponse();
+    }
+    return ready.remove();
+  }
+
+  private void takeResponse() {
+    Page page = awaitResponse();
     Request request = requests.remove();
     returned += page.rows().size();
     if (returned < request.end()) {
-      // The page was cut short by large rows, so cancel the prefetches and request smaller pages.
+      // Large rows have cut the response short, so cancel the prefetches and request fewer rows.
       requests.forEach(later -> later.page().cancel(false));
       requests.clear();
       requested = returned;
     }
-    long fitting = 1 + PAGE_BYTES * page.rows().size() / Math.max(1, page.bytes());
-    while (requests.size() < PAGES && requested < page.totalRows()) {
-      request(Math.min(requested + fitting, page.totalRows()), 2 * PAGE_BYTES);
+    int fitting = (int) (1 + PAGE_BYTES * page.rows().size() / Math.max(1, page.bytes()));
+    // A row that is larger than a page gets a request of its own.
+    long rows = fitting == 1 ? 1 : (long) fitting * PAGES_PER_REQUEST;
+    while (requests.size() < REQUESTS && requested < page.totalRows()) {
+      request(Math.min(requested + rows, page.totalRows()), PAGES_PER_REQUEST * PAGE_BYTES);
     }
-    return page;
+    Lists.partition(page.rows(), fitting)
+        .forEach(part -> ready.add(new Page(part, page.totalRows())));
+    if (ready.isEmpty()) {
+      ready.add(page);
+    }
   }
 
-  Page peek() {
+  long totalRows() {
+    return (ready.isEmpty() ? awaitResponse() : ready.element()).totalRows();
+  }
+
+  private Page awaitResponse() {
     try {
       return requests.element().page().join();
     } catch (CompletionException e) {

@@ -45,23 +45,32 @@ public final class ProduceBenchmark extends TwinboxTest {
     } else if (List.of(arguments).contains("cgroup")) {
       benchmark.beyondMemory(Path.of(arguments[1]));
     } else {
-      benchmark.compare("Instant pages", Duration.ZERO);
-      benchmark.compare("400 ms a page", FAR);
+      benchmark.compare("Without ordering keys");
       String query = Files.readString(benchmark.topicDir.resolve("query.sql"));
       benchmark.topicFile(
           "query.sql", query.replace("SELECT", "SELECT invoice.invoice_id AS ordering_key,"));
-      benchmark.compare("400 ms a page, ordering keys", FAR);
+      benchmark.compare("With ordering keys");
     }
     benchmark.stopEverything();
     System.exit(0);
   }
 
-  private void compare(String name, Duration perPage) throws IOException {
-    Result result = produce(ROWS, ROWS, perPage);
-    double limit = limit();
-    System.out.printf(
-        "%s: limit %,.0f/s, produce %,.0f/s, ratio %.2f, at most %d MiB, load %.1f%n",
-        name, limit, result.rate(), result.rate() / limit, result.memory(), Pod.machineLoad());
+  private void compare(String name) throws IOException {
+    for (int round = 0; round < 3; round++) {
+      double near = produce(ROWS, ROWS, Duration.ZERO).rate();
+      Result far = produce(ROWS, ROWS, FAR);
+      double limit = limit();
+      System.out.printf(
+          "%s: one INSERT %,.0f/s, instant pages %,.0f/s (%.2f of the INSERT), 400 ms a page %,.0f/s (%.2f of instant pages) in at most %d MiB, load %.1f%n",
+          name,
+          limit,
+          near,
+          near / limit,
+          far.rate(),
+          far.rate() / near,
+          far.memory(),
+          Pod.machineLoad());
+    }
   }
 
   private void memory(String name, int rows, int smallRows) throws IOException {

@@ -70,8 +70,8 @@ class ReadAheadTest {
 
   @Test
   void severalPagesAreFetchedAtOnceAndReturnedInOrder() {
-    CyclicBarrier together = new CyclicBarrier(ReadAhead.PAGES);
-    int total = 10 + 2 * ReadAhead.PAGES;
+    CyclicBarrier together = new CyclicBarrier(ReadAhead.REQUESTS);
+    int total = 10 + 2 * ReadAhead.PAGES_PER_REQUEST * ReadAhead.REQUESTS;
     ReadAhead.Source source =
         (index, count) -> {
           try {
