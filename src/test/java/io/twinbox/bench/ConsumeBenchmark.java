@@ -22,7 +22,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -34,10 +33,10 @@ import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares how many messages per second consume applies with a consumer as teams write it by hand.
- * Both run the statements of topics/invoices. They take turns, and each keeps running in between:
- * it takes some 200,000 messages until the JVM has compiled everything. Arguments: messages per
- * turn, rounds.
+ * Compares how many messages per second consume applies with two baselines: {@link StockCamel}, and
+ * a consumer as teams write it by hand. All run the statements of topics/invoices. They take turns,
+ * and each keeps running in between: it takes some 200,000 messages until the JVM has compiled
+ * everything. Arguments: messages per turn, rounds.
  */
 public class ConsumeBenchmark extends TwinboxTest {
 
@@ -55,6 +54,8 @@ public class ConsumeBenchmark extends TwinboxTest {
 
   /** Processor seconds of Java, which includes the local Pub/Sub, and of PostgreSQL. */
   private final double[] used = new double[2];
+
+  private String name = "Twinbox";
 
   private ConsumeBenchmark() throws IOException {
     freshServices();
@@ -78,30 +79,42 @@ public class ConsumeBenchmark extends TwinboxTest {
     int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;
     Load usual = new Load(5_000, false);
     ConsumeBenchmark byHand = new ConsumeBenchmark().startByHand(false);
+    ConsumeBenchmark stock = new ConsumeBenchmark().startStockCamel(false);
     ConsumeBenchmark twinbox = new ConsumeBenchmark().startTwinbox(false, 1);
-    System.out.print("Ratios during the warm-up:");
+    System.out.print("Ratios to stock Camel during the warm-up:");
     for (int round = 0; round < WARM_UP_ROUNDS; round++) {
-      double hand = byHand.rate(usual, 6_000);
-      System.out.printf(" %.2f", twinbox.rate(usual, 15_000) / hand);
+      byHand.rate(usual, 4_000);
+      double camel = stock.rate(usual, 10_000);
+      System.out.printf(" %.2f", twinbox.rate(usual, 10_000) / camel);
       awaitCompiler();
     }
     System.out.println();
-    compare("Default settings, loopback", byHand, twinbox, usual, messages, 3 * rounds);
+    compare(
+        "Default settings, loopback",
+        List.of(twinbox, stock, byHand),
+        usual,
+        messages,
+        2 * rounds - 1);
 
     ConsumeBenchmark farByHand = new ConsumeBenchmark().startByHand(true);
+    ConsumeBenchmark farStock = new ConsumeBenchmark().startStockCamel(true);
     ConsumeBenchmark far = new ConsumeBenchmark().startTwinbox(true, 1);
     ConsumeBenchmark shared = new ConsumeBenchmark().startTwinbox(true, 100);
-    shared.rate(new Load(5_000, true), 15_000);
-    compare("Default settings, 1 ms", farByHand, far, usual, messages / 2, rounds);
-    for (int customers : new int[] {5_000, 50}) {
-      String name = "batch-size=100, %,d ordering keys, 1 ms".formatted(customers);
-      compare(name, farByHand, shared, new Load(customers, true), messages / 2, rounds);
+    for (ConsumeBenchmark consumer : List.of(farByHand, farStock, far, shared)) {
+      consumer.rate(usual, 8_000);
     }
+    awaitCompiler();
+    compare(
+        "Default settings, 1 ms", List.of(far, farStock, farByHand), usual, messages / 2, rounds);
+    compare(
+        "batch-size=100, ordering keys, 1 ms",
+        List.of(shared, farStock, farByHand),
+        new Load(5_000, true),
+        messages / 2,
+        rounds);
     for (ConsumeBenchmark consumer : List.of(twinbox, far, shared)) {
       consumer.stopEverything();
     }
-    byHand.pool.close();
-    farByHand.pool.close();
     System.exit(0);
   }
 
@@ -118,39 +131,32 @@ public class ConsumeBenchmark extends TwinboxTest {
             });
   }
 
+  /** Prints the rate of the first consumer relative to each of them. */
   private static void compare(
-      String name,
-      ConsumeBenchmark byHand,
-      ConsumeBenchmark twinbox,
-      Load load,
-      int messages,
-      int rounds) {
-    List<double[]> results = new ArrayList<>();
-    Arrays.fill(byHand.used, 0);
-    Arrays.fill(twinbox.used, 0);
+      String title, List<ConsumeBenchmark> consumers, Load load, int messages, int rounds) {
+    double[][] rates = new double[rounds][];
+    consumers.forEach(consumer -> Arrays.fill(consumer.used, 0));
     for (int round = 0; round < rounds; round++) {
-      double hand = byHand.measure(load, messages);
-      double ours = twinbox.measure(load, messages);
-      results.add(new double[] {ours / hand, hand, ours});
+      rates[round] =
+          consumers.stream().mapToDouble(consumer -> consumer.measure(load, messages)).toArray();
     }
-    results.sort((one, other) -> Double.compare(one[0], other[0]));
-    double[] median = results.get(rounds / 2);
-    System.out.printf(
-        "%s: by hand %,.0f/s, Twinbox %,.0f/s, ratio %.2f (%.2f to %.2f), load %.1f%n",
-        name,
-        median[1],
-        median[2],
-        median[0],
-        results.get(0)[0],
-        results.get(rounds - 1)[0],
-        Pod.machineLoad());
-    double micros = 1e6 / rounds / messages;
-    System.out.printf(
-        "  Processor microseconds per message in Java and PostgreSQL: by hand %.0f and %.0f, Twinbox %.0f and %.0f%n",
-        byHand.used[0] * micros,
-        byHand.used[1] * micros,
-        twinbox.used[0] * micros,
-        twinbox.used[1] * micros);
+    System.out.printf("%s, load %.1f%n", title, Pod.machineLoad());
+    for (ConsumeBenchmark consumer : consumers) {
+      int i = consumers.indexOf(consumer);
+      double[] own = Stream.of(rates).mapToDouble(round -> round[i]).sorted().toArray();
+      double[] ratios =
+          Stream.of(rates).mapToDouble(round -> round[0] / round[i]).sorted().toArray();
+      double micros = 1e6 / rounds / messages;
+      System.out.printf(
+          "  %s: %,.0f/s, Twinbox has %.2f of that (%.2f to %.2f). Processor microseconds per message: Java %.0f, PostgreSQL %.0f%n",
+          consumer.name,
+          own[rounds / 2],
+          ratios[rounds / 2],
+          ratios[0],
+          ratios[rounds - 1],
+          consumer.used[0] * micros,
+          consumer.used[1] * micros);
+    }
   }
 
   private double measure(Load load, int messages) {
@@ -209,12 +215,29 @@ public class ConsumeBenchmark extends TwinboxTest {
     return this;
   }
 
-  /** The client's Subscriber and, for each message, one transaction with three statements. */
-  private ConsumeBenchmark startByHand(boolean far) {
+  private void openPool(boolean far) {
     pool.setJdbcUrl(url(far));
     pool.setUsername(user);
     pool.setPassword(LocalPostgres.PASSWORD);
     pool.setMaximumPoolSize(THREADS);
+  }
+
+  private ConsumeBenchmark startStockCamel(boolean far) throws Exception {
+    name = "Stock Camel";
+    jdbc.execute(StockCamel.TABLE);
+    jdbc.execute("GRANT ALL ON camel_messageprocessed TO " + user);
+    openPool(far);
+    StockCamel.start(
+        pool,
+        pubSub.endpoint(),
+        SUBSCRIPTION_PATH.replaceFirst("projects/(.*)/subscriptions/", "$1:"));
+    return this;
+  }
+
+  /** The client's Subscriber and, for each message, one transaction with three statements. */
+  private ConsumeBenchmark startByHand(boolean far) {
+    name = "Plain JDBC";
+    openPool(far);
     pool.setAutoCommit(false);
     Subscriber subscriber =
         Subscriber.newBuilder(
