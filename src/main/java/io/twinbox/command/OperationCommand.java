@@ -8,6 +8,7 @@ import io.twinbox.command.cli.Target;
 import io.twinbox.command.cli.Target.Side;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.SqlState;
+import io.twinbox.operate.Listing;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.SqlOperations.Result;
@@ -193,9 +194,13 @@ final class OperationCommand implements Callable<Integer> {
       out.println(result.json());
     }
     if (result.total() != null && result.total() > result.rows().size()) {
+      long limit = Math.min(result.total(), Listing.COMMAND.maxRows());
       err.printf(
-          "Showing %,d of %,d. --limit=%d shows all.%n",
-          result.rows().size(), result.total(), result.total());
+          "Showing %,d of %,d. --limit=%d shows %s.%n",
+          result.rows().size(),
+          result.total(),
+          limit,
+          limit == result.total() ? "all" : "as many as fit into the heap");
     }
     Optional.ofNullable(scope.note(result, arguments)).ifPresent(err::println);
     if (result.changed() && !commit) {

@@ -23,6 +23,12 @@ final class Meters extends MicrometerComponent {
   private static final String AS_TEXT = "${empty(string)}";
 
   @Override
+  protected void doInit() throws Exception {
+    super.doInit();
+    setMetricsRegistry(SeriesLimit.around(getMetricsRegistry()));
+  }
+
+  @Override
   protected Endpoint createEndpoint(String uri, String remaining, Map<String, Object> parameters)
       throws Exception {
     MicrometerEndpoint meter =
@@ -38,7 +44,7 @@ final class Meters extends MicrometerComponent {
         meter.getMetricsName().matches("[\\w.-]+"),
         step,
         "a meter needs a fixed name of letters, digits, dots, - and _",
-        "Put what varies into a tag: `micrometer:counter:shop.orders?tags.type=${header.type}`.");
+        "Put what has a few values, such as a type, into a tag: `micrometer:counter:shop.orders?tags.type=${header.type}`.");
     require(
         !meter.getMetricsName().matches("(twinbox|camel|jvm|process|hikaricp)[._-].*"),
         step,

@@ -43,7 +43,7 @@ public class Console {
   Console(DataSource dataSource, Environment environment, CamelContext camel) {
     this.camel = camel;
     this.files = SqlFile.readAll("operation", environment);
-    this.operations = new SqlOperations(dataSource, environment);
+    this.operations = SqlOperations.ofService(dataSource, environment);
     this.dataSource = dataSource;
     this.environment = environment;
   }

@@ -5,10 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import org.jolokia.core.api.LogHandler;
-import org.jolokia.server.core.config.Configuration;
 import org.jolokia.server.core.http.AgentServlet;
-import org.jolokia.server.core.service.api.Restrictor;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -73,15 +70,9 @@ class Hawtio {
             && server.getAddress() != null
             && server.getAddress().isLoopbackAddress()
             && ManagementPortType.get(environment) == ManagementPortType.SAME;
-    AgentServlet agent =
-        new AgentServlet() {
-          @Override
-          protected Restrictor createRestrictor(Configuration settings, LogHandler log) {
-            return new Viewer.Restricted(super.createRestrictor(settings, log), mayTrace);
-          }
-        };
     ServletRegistrationBean<AgentServlet> servlet =
-        new ServletRegistrationBean<>(agent, "/actuator/jolokia/*", PATH + "/jolokia/*");
+        new ServletRegistrationBean<>(
+            new JolokiaServlet(mayTrace), "/actuator/jolokia/*", PATH + "/jolokia/*");
     servlet.setInitParameters(
         Binder.get(environment)
             .bind("management.endpoint.jolokia.config", Bindable.mapOf(String.class, String.class))

@@ -44,7 +44,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
   /** Logins expire, because an open browser tab would keep a disabled account's session alive. */
   private static final Duration MAX_LOGIN_AGE = Duration.ofHours(12);
 
-  /** Limits memory use, because any anonymous visitor can create a session by starting a login. */
+  /** Limits memory use. With OpenID Connect, any visitor creates a session by starting a login. */
   private static final int MAX_SESSIONS = 2000;
 
   private static final String[] METRICS_AND_HEALTH = {
@@ -91,13 +91,13 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
     if (isOn()) {
       // Use SameSite=Lax, because browsers omit a Strict cookie on the redirect from the issuer.
       tomcat.getSettings().getSession().getCookie().setSameSite(Cookie.SameSite.LAX);
-      tomcat.addContextCustomizers(
-          context -> {
-            StandardManager sessions = new StandardManager();
-            sessions.setMaxActiveSessions(MAX_SESSIONS);
-            context.setManager(sessions);
-          });
     }
+    tomcat.addContextCustomizers(
+        context -> {
+          StandardManager sessions = new StandardManager();
+          sessions.setMaxActiveSessions(MAX_SESSIONS);
+          context.setManager(sessions);
+        });
   }
 
   void configure(HttpSecurity http) {

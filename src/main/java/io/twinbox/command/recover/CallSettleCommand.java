@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcOperations;
@@ -40,6 +41,7 @@ public final class CallSettleCommand implements Callable<Integer> {
 
   private static final List<String> CHOICES = List.of("keep", "make", "make-all", "waive");
   private static final int BATCH_SIZE = 200;
+  private static final int BATCH_CHARACTERS = 5_000_000;
   private static final String MAY_BE_FIRST_PAGE =
       "The file has no call from after the hold, so it may be only the first page of an export. Look up how many calls the external service reports for the same time, and pass that number as --count. Do not count the file's rows instead.";
 
@@ -210,13 +212,16 @@ public final class CallSettleCommand implements Callable<Integer> {
   private void load(JdbcOperations jdbc) {
     String insert = "INSERT INTO export VALUES (?, ?, ?)";
     List<Object[]> batch = new ArrayList<>();
+    AtomicLong characters = new AtomicLong();
     try (InputStream bytes = file.equals("-") ? System.in : new FileInputStream(file)) {
       ExportFile.read(
           bytes,
           call -> {
             batch.add(new Object[] {call.line(), call.key(), call.response()});
-            if (batch.size() == BATCH_SIZE) {
+            characters.addAndGet(call.key().length() + call.response().length());
+            if (batch.size() == BATCH_SIZE || characters.get() > BATCH_CHARACTERS) {
               jdbc.batchUpdate(insert, batch);
+              characters.set(0);
               batch.clear();
             }
           });

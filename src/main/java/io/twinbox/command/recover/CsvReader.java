@@ -29,6 +29,11 @@ final class CsvReader {
    */
   record Row(long line, List<String> cells, Set<Integer> padded) {}
 
+  /** Three times the largest response under the default settings. */
+  private static final int MAX_ROW_LENGTH = 30_000_000;
+
+  private static final int MAX_COLUMNS = 20_000;
+
   private static final int END = -1;
   private static final int BYTE_ORDER_MARK = 0xFEFF;
 
@@ -36,6 +41,7 @@ final class CsvReader {
   private String separators;
   private long line = 1;
   private long rowLine;
+  private int rowLength;
   private int next;
 
   CsvReader(InputStream file) throws IOException {
@@ -64,6 +70,7 @@ final class CsvReader {
   Row read() throws IOException {
     while (next != END) {
       rowLine = line;
+      rowLength = 0;
       // Skip a byte order mark on any row, because the input may be several concatenated files.
       if (next == BYTE_ORDER_MARK) {
         take();
@@ -71,6 +78,9 @@ final class CsvReader {
       Row row = new Row(line, new ArrayList<>(), new HashSet<>());
       row.cells.add(cell(row));
       while (!isEndOfLine()) {
+        if (row.cells.size() == MAX_COLUMNS) {
+          throw error(rowLine, "has more than 20,000 columns. Each call needs a line of its own");
+        }
         separators = String.valueOf(take());
         row.cells.add(cell(row));
       }
@@ -158,6 +168,11 @@ final class CsvReader {
   private char take() throws IOException {
     if (next == 0) {
       throw error(line, "is not text in UTF-8. Save the file as \"CSV UTF-8\"");
+    }
+    if (++rowLength > MAX_ROW_LENGTH) {
+      throw error(
+          rowLine,
+          "begins a row of more than 30 million characters. It may have a quote that is never closed");
     }
     char character = (char) next;
     next = next == END ? END : text.read();

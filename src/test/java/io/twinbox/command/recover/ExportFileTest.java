@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -121,6 +122,17 @@ class ExportFileTest {
       }
       assertThat(read(file.toString(), UTF_8)).as("seed %d", seed).isEqualTo(calls);
     }
+  }
+
+  @Test
+  void aRowThatNeverEndsIsRefusedByItsLineAndALargeResponseIsRead() throws IOException {
+    String large = "x".repeat(10_000_000);
+    assertThat(read(("E1," + large + "\n").repeat(4), UTF_8)).hasSize(4);
+
+    assertThatThrownBy(() -> read("E1,ok\nE2,\"" + large.repeat(4), UTF_8))
+        .hasMessageMatching("Line 2 .* 30 million characters.* never closed.");
+    assertThatThrownBy(() -> read("E1,ok\nE2" + ",".repeat(20_000), UTF_8))
+        .hasMessageMatching("Line 2 .* 20,000 columns.*");
   }
 
   @Test
