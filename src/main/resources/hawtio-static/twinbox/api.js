@@ -8,7 +8,7 @@ import { React, jolokiaService } from './lib.js';
 /** @typedef {{name: string, description: string, fields: Field[], forConsumer: boolean, refused: boolean, builtIn: boolean, stateNames: StateName[]}} Operation */
 /** @typedef {{mbean: string, topic: string, consumer: string, takesRequests: boolean, viewOnly: boolean, showPayloads: boolean, camel: string, routes: Values, operations: Operation[]}} Process */
 /** @typedef {{rows: Row[], notes: string[], changed: boolean, total: number | null, repair: Change | null}} Result */
-/** @typedef {{number: number, action: string, ids: string[], first: {name: string, consumer: string | null, id: string}[]}} Change */
+/** @typedef {{number: number, action: string, count: number, ids: string[], first: {name: string, consumer: string | null, id: string}[]}} Change */
 /** @typedef {{title: string, text: string}} Problem */
 /** @typedef {{result?: Result, problem?: Problem, at?: Date}} Answer */
 /** @typedef {{operation: string, ids: string, consumer: string, advice: string, holdsBack?: number, idempotencyKey?: string, asGroup?: boolean}} Repair */

@@ -79,8 +79,8 @@ record OperationReport(Environment environment, SqlFile file) {
               + Lines.oneLine(item.name())
               + (more.isEmpty() ? "" : "  (%s)".formatted(Lines.oneLine(more))));
     }
-    if (repair.ids().size() > repair.first().size()) {
-      out.printf("  and %,d more%n", repair.ids().size() - repair.first().size());
+    if (repair.count() > repair.first().size()) {
+      out.printf("  and %,d more%n", repair.count() - repair.first().size());
     }
   }
 

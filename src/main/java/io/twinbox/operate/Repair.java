@@ -1,6 +1,9 @@
 package io.twinbox.operate;
 
 import io.twinbox.database.SqlResources;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -15,37 +18,62 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
  * What a repair has changed, or would change, according to the audit trail.
  *
  * @param number its entry in the audit trail
+ * @param count how many things it changes
+ * @param ids all of them for the console, and otherwise the first 20
  * @param first the first 20 ids, with their names
  * @param versions for a dry run in the console, a hash of the state of each id
  */
 public record Repair(
-    long number, String action, List<String> ids, List<Item> first, List<String> versions) {
+    long number,
+    String action,
+    long count,
+    List<String> ids,
+    List<Item> first,
+    List<String> versions) {
   private static final int NAMED = 20;
+
+  /** The console sends all ids back with its commit, which must fit into a request. */
+  private static final int MAX_IN_CONSOLE = 100_000;
 
   /** The name of an event or a message is its key, as long as that is stored. */
   public record Item(String name, String consumer, String id) {}
 
   /** Reads the repair that this transaction has made, or returns null if it has changed nothing. */
-  static Repair read(NamedParameterJdbcTemplate jdbc) {
-    List<Map<String, Object>> rows =
-        jdbc.queryForList(SqlResources.read("sql/commands/shared/repaired.sql"), Map.of());
-    if (rows.isEmpty()) {
-      return null;
+  static Repair read(NamedParameterJdbcTemplate jdbc, boolean isInConsole) {
+    return jdbc.query(
+        SqlResources.read("sql/commands/shared/repaired.sql"),
+        Map.of("limit", isInConsole ? MAX_IN_CONSOLE : NAMED),
+        (ResultSet rows) -> rows.next() ? read(rows, isInConsole) : null);
+  }
+
+  private static Repair read(ResultSet row, boolean isInConsole) throws SQLException {
+    Repair repair =
+        new Repair(
+            row.getLong("number"),
+            row.getString("action"),
+            row.getLong("count"),
+            new ArrayList<>(),
+            new ArrayList<>(),
+            List.of());
+    if (isInConsole && repair.count > MAX_IN_CONSOLE) {
+      throw new IllegalArgumentException(
+          "The console repairs at most 100,000 events or messages at a time. Select fewer, or run the command twinbox, which has no such limit.");
     }
-    String action = (String) rows.get(0).get("action");
+    if (isInConsole && repair.count > 5_000) {
+      RequestMemory.grow();
+    }
     // The results of these repairs already say what they change.
-    boolean isNamed = action.matches("pause|resume|retire|request_run|produce_set_watermark");
-    return new Repair(
-        (Long) rows.get(0).get("number"),
-        action,
-        rows.stream().map(row -> (String) row.get("id")).toList(),
-        rows.stream()
-            .limit(isNamed ? 0 : NAMED)
-            .map(
-                it ->
-                    new Item("" + it.get("event"), (String) it.get("consumer"), "" + it.get("id")))
-            .toList(),
-        List.of());
+    boolean isNamed =
+        repair.action.matches("pause|resume|retire|request_run|produce_set_watermark");
+    do {
+      repair.ids.add(row.getString("id"));
+      if (!isNamed && repair.first.size() < NAMED) {
+        repair.first.add(
+            new Item(
+                "" + row.getString("event"), row.getString("consumer"), "" + row.getString("id")));
+      }
+    } while (row.next());
+    return repair;
   }
 
   /** Looks up the keys and versions. Undo a dry run first, because erase removes the keys. */
@@ -61,7 +89,7 @@ public record Repair(
                 String.class)
             .iterator();
     List<Item> named = first.stream().map(it -> new Item(keys.next(), it.consumer, it.id)).toList();
-    return new Repair(number, action, ids, named, withVersions ? lock(jdbc) : List.of());
+    return new Repair(number, action, count, ids, named, withVersions ? lock(jdbc) : List.of());
   }
 
   /** Locks what this dry run has shown, and returns the ids of what has changed since. */

@@ -97,7 +97,7 @@ final class RepairRun {
 
   /** Reads what the statement has changed and skipped. */
   Result end(List<Map<String, Object>> rows, boolean changed, boolean commit) {
-    Repair repair = Repair.read(jdbc);
+    Repair repair = Repair.read(jdbc, isInConsole);
     if (dryRun != null && !dryRun.covers(repair)) {
       transaction.setRollbackOnly();
       return Result.ofNotes(

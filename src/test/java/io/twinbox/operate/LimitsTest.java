@@ -51,6 +51,14 @@ class LimitsTest extends DeployedTest {
           SELECT repeat('x', CAST(:width AS int)) AS text FROM generate_series(1, CAST(:count AS int))
           """);
       topicFile(
+          "many.operation.sql",
+          """
+          -- Repairs many things.
+          -- @count   How many
+          -- @reason  Why
+          SELECT twinbox_audit_add('many', :reason, ARRAY(SELECT 'id' || generate_series(1, CAST(:count AS int)))) AS repaired, NULL AS asked
+          """);
+      topicFile(
           "wide.metric.sql",
           "SELECT 'c' || i AS customer, 1 AS one FROM generate_series(1, 10001) AS i");
     } catch (IOException e) {
@@ -74,6 +82,19 @@ class LimitsTest extends DeployedTest {
       assertThat(List.of(script, console))
           .allMatch(it -> it.toString().contains("more than 10,000 rows or 5,000,000 characters"));
     }
+  }
+
+  @Test
+  void aRepairThatIsTooLargeForTheConsoleWorksThroughJmx() throws Exception {
+    String arguments =
+        JSON.writeValueAsString(Map.of("count", "100001", "reason", "why", "dry run", ""));
+
+    assertThat(exec("Console", "run", "many", arguments, "", "true").toString())
+        .contains("at most 100,000");
+    assertThat(count("twinbox_audit WHERE action = 'many'")).isZero();
+    assertThat(exec("Operations", "many", "100001", "why").get("value").asText())
+        .contains("100001", "id20")
+        .doesNotContain("id21");
   }
 
   @Test
