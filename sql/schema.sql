@@ -58,6 +58,7 @@ CREATE TABLE produce_reject (
   watermark timestamptz,
   CONSTRAINT produce_reject_pkey PRIMARY KEY (id)
 );
+CREATE INDEX produce_reject_by_event ON produce_reject (outbox_event_id(topic_name, source, event_key));
 
 -- One row per run, kept for 35 days. A run whose process died has no finished_at.
 CREATE TABLE produce_run (
@@ -449,6 +450,8 @@ CREATE TABLE twinbox_audit (
   consumers text[],
   CONSTRAINT twinbox_audit_pkey PRIMARY KEY (id)
 );
+CREATE INDEX twinbox_audit_by_reason ON twinbox_audit USING hash (reason);
+CREATE INDEX twinbox_audit_by_time ON twinbox_audit (at);
 CREATE TRIGGER twinbox_audit_describe BEFORE INSERT ON twinbox_audit FOR EACH ROW EXECUTE FUNCTION twinbox_audit_describe();
 
 -- Which database this is, and whether it is held. A backup takes the row along, so a restored copy no longer fits it.
@@ -1065,7 +1068,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- inbox_discard(ids bigint[], reason text) RETURNS bigint
 --   Discards stored messages, so that they are never applied and no longer hold back later messages of their ordering key.
 --   Skips a message whose call is in flight.
---   Defined in V4, V6, V15.
+--   Defined in V4, V6, V15, V69.
 
 -- inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean) RETURNS bigint
 --   After an outbox restore, turns stored messages without an event_key into dead letters. Their events may be emitted again
@@ -1204,7 +1207,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- inbox_wake_next() RETURNS trigger
 --   A trigger that makes the next message of an ordering key due when the previous message has been applied or discarded.
---   Defined in V6.
+--   Defined in V6, V69.
 
 -- outbox_add_doubt(attributes jsonb, created_at timestamptz) RETURNS jsonb
 --   Marks an event as a possible duplicate (attribute outbox_doubt) if it was emitted after a backup was taken and before
@@ -1266,6 +1269,11 @@ WHERE seen_at > now() - interval '30 seconds';
 --   wrong.
 --   Defined in V23.
 
+-- outbox_key_refusal(source text, event_key text) RETURNS text
+--   Returns why an event key or a source is too long for a new event, or NULL. Callers must still accept an event that
+--   exists, as a duplicate.
+--   Defined in V69.
+
 -- outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint) RETURNS SETOF uuid
 --   Finds the events whose event key starts with the given text. A NULL topic means all topics. With whole_word, INV-77
 --   finds INV-77/reminder, but not INV-770. If more than max_events match, those whose keys sort first may be left out.
@@ -1305,7 +1313,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_put(topic text, payload text, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 --   Emits an event with a text payload, which is published as UTF-8.
 -- outbox_put(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
---   Defined in V1, V5, V10, V17, V47, V54.
+--   Defined in V1, V5, V10, V17, V47, V54, V69.
 
 -- outbox_refusal(topic text, payload bytea, attributes jsonb, ordering_key text) RETURNS text
 --   Returns why Pub/Sub would reject an event, or NULL if the event is valid. The limits are those of
@@ -1352,7 +1360,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
---   Defined in V47, V48, V49, V54, V56, V66.
+--   Defined in V47, V48, V49, V54, V56, V66, V69.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
 --   Returns the attribute outbox_doubt ("possible duplicate") if a scheduled event may already have been emitted before a
@@ -1388,7 +1396,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[], ordering_keys text[], topic_names text[], watermarks timestamptz[]) RETURNS TABLE(line bigint, event_key text, payload bytea, attributes text, ordering_key text, watermark timestamptz, topic_name text, source text, refusal text, id uuid, payload_hash bytea)
 --   Validates a page of BigQuery rows, passed as one array for each column. Returns each row with its event id and, if it is
 --   invalid, the reason.
---   Defined in V37.
+--   Defined in V37, V69.
 
 -- produce_clear_rejects(topic text, source text, reason text) RETURNS bigint
 --   Deletes the rejected rows of a source, and records their keys in the audit trail.
@@ -1526,7 +1534,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_audit_add(action text, reason text, ids text[]) RETURNS bigint
 --   Records a repair in the audit trail, and returns the number of ids. Every repair function calls twinbox_audit_add.
---   Defined in V4.
+--   Defined in V4, V69.
 
 -- twinbox_audit_describe() RETURNS trigger
 --   Defined in V20, V36, V50, V57, V58, V67.
@@ -1625,7 +1633,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Splits an operator's list of ids, but keeps a line whole if it is a known key. Fails if a key would be split into ids
 --   that select something else. A line such as "ACME, Inc." may also be the key of an event that does not exist, so it is a
 --   list only if all of its parts are known.
---   Defined in V67, V68.
+--   Defined in V67, V68, V69.
 
 -- twinbox_is_held(its_consumer text) RETURNS boolean
 --   Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has
@@ -1650,6 +1658,10 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the name of the consumer or topic to pause or resume. Fails for an unknown name, because a misspelled name would
 --   pause nothing.
 --   Defined in V36, V46.
+
+-- twinbox_plain_keys(topic text, its_consumer text, ids text[], sources text[], keys text[]) RETURNS TABLE(id text, event_key text)
+--   Returns those listed events whose key can mean nothing else, which saves asking twinbox_readings once for each consumer.
+--   Defined in V69.
 
 -- twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint) RETURNS TABLE(state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz, attempts integer, last_failed_at timestamptz, next_attempt_at timestamptz, discarded_at timestamptz, call_state text, idempotency_key text, error text, repairs text, advice text)
 --   Returns how far an event has progressed towards one consumer, with advice if it has failed. The event id, the message
@@ -1715,7 +1727,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- twinbox_spell_keys(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[], keys text[]) RETURNS TABLE(id text, spelled text)
 --   Returns what a listing shows for each event key, so that every command selects the listed event: the key, the key with a
 --   prefix, or the event's id. Each of the ids is that of an event or a stored message.
---   Defined in V62, V67.
+--   Defined in V62, V67, V69.
 
 -- twinbox_spellings(ids text[]) RETURNS TABLE(given text, kind text, value text, number bigint)
 --   Lists what each id typed by an operator could refer to, which is a stored message, a message key or an event. Also

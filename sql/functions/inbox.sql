@@ -59,37 +59,50 @@ $$;
 
 CREATE OR REPLACE FUNCTION inbox_discard(ids bigint[], reason text)
 RETURNS bigint
-LANGUAGE sql
+LANGUAGE plpgsql
 SECURITY DEFINER
 SET search_path FROM CURRENT
+-- Force index scans, because the planner's statistics may date from a time when the tables were empty.
+SET enable_seqscan TO off
+SET jit TO off
 AS $$
-  WITH wanted AS MATERIALIZED (
-    SELECT consumer, idempotency_key
-    FROM transactional_inbox_dead_letter
-    WHERE id = ANY (ids)
-      AND idempotency_key IS NOT NULL
-      AND discarded_at IS NULL
-  ),
-  -- Put the message key into the inbox, so that later duplicates are skipped. If a duplicate is being applied now, the INSERT waits for it.
-  taken AS (
-    INSERT INTO transactional_inbox (consumer, idempotency_key)
-    SELECT consumer, idempotency_key
+DECLARE
+  one       record;
+  discarded bigint[];
+BEGIN
+  FOR one IN
+    WITH wanted AS MATERIALIZED (
+      SELECT id, consumer, idempotency_key, ordering_key
+      FROM transactional_inbox_dead_letter
+      -- With IS NULL, the planner might search a whole partial index, instead of the primary key.
+      WHERE id IN (SELECT unnest(ids)) AND num_nulls(discarded_at) = 1
+    ),
+    -- Put the message key into the inbox, so that later duplicates are skipped. If a duplicate is being applied now, the INSERT waits for it.
+    taken AS (
+      INSERT INTO transactional_inbox (consumer, idempotency_key)
+      SELECT consumer, idempotency_key
+      FROM wanted
+      WHERE CASE WHEN idempotency_key IS NOT NULL THEN call_prevent(consumer, idempotency_key) END
+      ORDER BY id
+      ON CONFLICT DO NOTHING
+      RETURNING consumer, idempotency_key
+    )
+    SELECT id, idempotency_key
     FROM wanted
-    WHERE call_prevent(consumer, idempotency_key)
-    ON CONFLICT DO NOTHING
-    RETURNING consumer, idempotency_key
-  ),
-  discarded AS (
+    WHERE idempotency_key IS NULL OR (consumer, idempotency_key) IN (TABLE taken)
+    -- In this order, inbox_wake_next searches each ordering key only once.
+    ORDER BY consumer, ordering_key, id
+  LOOP
     UPDATE transactional_inbox_dead_letter
     SET discarded_at = now(),
         replay = false
-    WHERE id = ANY (ids)
-      AND discarded_at IS NULL
-      AND (idempotency_key IS NULL OR (consumer, idempotency_key) IN (SELECT consumer, idempotency_key FROM taken))
-    RETURNING id
-  )
-  SELECT twinbox_audit_add('inbox_discard', reason, array_agg(CAST(id AS text)))
-  FROM discarded
+    WHERE id = one.id AND num_nulls(discarded_at) = 1 AND idempotency_key IS NOT DISTINCT FROM one.idempotency_key;
+    IF FOUND THEN
+      discarded := array_append(discarded, one.id);
+    END IF;
+  END LOOP;
+  RETURN twinbox_audit_add('inbox_discard', reason, (SELECT array_agg(CAST(id AS text) ORDER BY id) FROM unnest(discarded) AS id));
+END
 $$;
 
 -- ==== inbox_doubt_copies
@@ -802,22 +815,32 @@ SET enable_seqscan TO off
 SET plan_cache_mode TO force_generic_plan
 SECURITY DEFINER
 AS $$
+DECLARE
+  line      CONSTANT text := ROW(statement_timestamp(), old.consumer, old.ordering_key);
+  searched  CONSTANT text[] := nullif(current_setting('twinbox.searched', true), '');
+  following bigint;
 BEGIN
-  UPDATE transactional_inbox_dead_letter
-  SET due_at = now()
-  WHERE id = (
-      SELECT id
-      FROM transactional_inbox_dead_letter
-      WHERE consumer = old.consumer
-        AND ordering_key = old.ordering_key
-        AND id > old.id
-        AND discarded_at IS NULL
-      ORDER BY id
-      LIMIT 1
-      -- If another transaction is deleting the next message, this query waits for it to commit, and then selects the following message.
-      FOR NO KEY UPDATE)
+  -- The index still has the messages that this transaction has discarded, so passing them again for each would take quadratic time.
+  IF searched[1] = line AND old.id <@ CAST(searched[2] AS int8range) THEN
+    RETURN NULL;
+  END IF;
+  SELECT id INTO following
+  FROM transactional_inbox_dead_letter
+  WHERE consumer = old.consumer
+    AND ordering_key = old.ordering_key
+    AND id > old.id
+    AND discarded_at IS NULL
+  ORDER BY id
+  LIMIT 1
+  -- If another transaction is deleting the next message, this query waits for it to commit, and then selects the following message.
+  FOR NO KEY UPDATE;
+  IF FOUND THEN
     -- Wake the next message only if it was waiting for this one. Dead letters and scheduled retries keep their due_at.
-    AND due_at IS NULL;
+    UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE id = following AND due_at IS NULL;
+  END IF;
+  IF tg_op = 'UPDATE' THEN
+    PERFORM set_config('twinbox.searched', CAST(ARRAY[line, CAST(int8range(old.id, following) AS text)] AS text), true);
+  END IF;
   RETURN NULL;
 END
 $$;

@@ -277,6 +277,17 @@ LANGUAGE sql
 STABLE
 RETURN due_at > now() + interval '10 minutes' AND due_at < 'infinity';
 
+-- ==== outbox_key_refusal
+-- Returns why an event key or a source is too long for a new event, or NULL. Callers must still accept an event that exists, as a duplicate.
+
+CREATE OR REPLACE FUNCTION outbox_key_refusal(source text, event_key text)
+RETURNS text
+LANGUAGE sql
+IMMUTABLE
+RETURN CASE WHEN octet_length(event_key) > 10000
+              THEN 'event_key has ' || CAST(octet_length(event_key) AS text) || ' bytes; the limit is 10000. Use the id of what has happened, or a hash'
+            WHEN octet_length(source) > 10000 THEN 'source has ' || CAST(octet_length(source) AS text) || ' bytes; the limit is 10000' END;
+
 -- ==== outbox_keys_from
 -- Finds the events whose event key starts with the given text. A NULL topic means all topics. With whole_word, INV-77 finds INV-77/reminder, but not
 -- INV-770. If more than max_events match, those whose keys sort first may be left out.
@@ -453,6 +464,8 @@ DECLARE
 BEGIN
   IF btrim(event_key) = '' THEN
     RAISE EXCEPTION 'event_key is blank. Pass the key that identifies the event, or NULL.' USING ERRCODE = 'check_violation';
+  ELSIF outbox_key_refusal(source, event_key) IS NOT NULL AND outbox_origin(event_id) IS NULL THEN
+    RAISE EXCEPTION '%', outbox_key_refusal(source, event_key) USING ERRCODE = 'check_violation';
   END IF;
   IF ordering_key IS NOT NULL THEN
     -- Events of an ordering key are published in the order of seq. Lock the key, so that their transactions also commit in that order.
@@ -680,6 +693,8 @@ DECLARE
     WHEN isfinite(due_at) IS NOT TRUE THEN 'A scheduled event needs a time, such as due_at => now() + interval ''3 days''.'
     WHEN due_at > now() + interval '100 years' THEN 'due_at is more than 100 years away. Were milliseconds taken for seconds?'
     WHEN event_id IS NULL OR btrim(source) = '' THEN 'The topic and the source must not be NULL or blank.'
+    WHEN outbox_key_refusal(source, event_key) IS NOT NULL AND outbox_origin(outbox_event_id(topic, source, event_key)) IS NULL
+      THEN outbox_key_refusal(source, event_key)
     ELSE 'Pub/Sub would reject this event: ' || outbox_refusal(topic, payload, outbox_attributes(attributes), ordering_key)
   END;
   first_due_at timestamptz;

@@ -139,7 +139,9 @@ AS $$
   SELECT p.*,
          CASE
            WHEN coalesce(btrim(p.event_key), '') = '' THEN 'event_key is NULL or blank'
-           WHEN octet_length(p.event_key) > 10000000 THEN 'event_key has more than 10 MB'
+           WHEN outbox_key_refusal(p.source, p.event_key) IS NOT NULL
+                AND (SELECT known_hash FROM produce_known(outbox_event_id(p.topic_name, p.source, p.event_key))) IS NULL
+             THEN outbox_key_refusal(p.source, p.event_key)
            -- PostgreSQL text cannot contain a NUL character, so produce passes the symbol U+2400 in its place.
            WHEN concat(p.event_key, p.attributes, p.ordering_key) LIKE '%' || chr(9216) || '%' THEN 'a column contains a NUL character'
            WHEN (p.topic_name, coalesce(p.attributes, '{}')) IN (TABLE valid)

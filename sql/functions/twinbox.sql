@@ -79,6 +79,8 @@ AS $$
 BEGIN
   IF coalesce(btrim(reason), '') = '' THEN
     RAISE EXCEPTION 'A reason is required. It is kept in twinbox_audit.' USING ERRCODE = 'invalid_parameter_value';
+  ELSIF octet_length(reason) > 10000 OR octet_length(action) > 1000 THEN
+    RAISE EXCEPTION 'A reason may have at most 10000 bytes, and the name of an action 1000.' USING ERRCODE = 'invalid_parameter_value';
   END IF;
   IF ids IS NULL THEN
     RETURN 0;
@@ -614,6 +616,7 @@ RETURNS text[]
 LANGUAGE sql
 STABLE
 SET search_path FROM CURRENT
+SET jit TO off
 SECURITY DEFINER
 AS $$
   WITH line AS (
@@ -773,6 +776,44 @@ BEGIN
   END IF;
   RETURN coalesce(name, own);
 END
+$$;
+
+-- ==== twinbox_plain_keys
+-- Returns those listed events whose key can mean nothing else, which saves asking twinbox_readings once for each consumer.
+
+CREATE OR REPLACE FUNCTION twinbox_plain_keys(topic text, its_consumer text, ids text[], sources text[], keys text[])
+RETURNS TABLE (id text, event_key text)
+LANGUAGE sql
+STABLE
+SET enable_seqscan TO off
+AS $$
+  WITH listed AS MATERIALIZED (
+    SELECT * FROM unnest(ids, sources, keys) AS listed (id, source, key)
+  ),
+  -- An event that has lost its key can only be found by the id that each source would give it.
+  twin AS MATERIALIZED (
+    SELECT key, outbox_event_id(topic, other.source, key) AS id FROM listed JOIN pubsub_outbox_source AS other ON topic_name = topic AND other.source <> listed.source
+  ),
+  shared (key) AS (
+    SELECT key FROM twin WHERE id IN (SELECT id FROM pubsub_outbox_done WHERE id = ANY (ARRAY(SELECT id FROM twin)))
+    UNION ALL
+    SELECT event_key
+    FROM (SELECT source, event_key
+          FROM (SELECT source, event_key FROM pubsub_outbox UNION ALL SELECT source, event_key FROM pubsub_outbox_scheduled) AS each
+          WHERE event_key IS NOT NULL AND left(event_key, 100) COLLATE "C" = ANY (ARRAY(SELECT left(key, 100) FROM listed))
+          UNION SELECT source, key FROM listed) AS known
+    GROUP BY event_key
+    HAVING count(*) > 1
+  )
+  SELECT id, key
+  FROM listed
+  WHERE key NOT IN (TABLE shared)
+    AND key !~* '^(stored:|key:|event:|group-)' AND (key ~ '^[\w:/.-]+$' OR ARRAY(SELECT twinbox_split(key)) = ARRAY[key])
+    AND (CAST(substring(key FROM '^[0-9]{1,18}$') AS bigint) <= (SELECT pg_sequence_last_value(pg_get_serial_sequence('transactional_inbox_dead_letter', 'id')))) IS NOT TRUE
+    AND outbox_origin(twinbox_uuid(key)) IS NULL
+    AND NOT EXISTS (SELECT FROM unnest(ARRAY(SELECT consumer FROM twinbox_consumers(topic, its_consumer, NULL))) AS consumer WHERE inbox_knows(consumer, key))
+    AND NOT EXISTS (SELECT FROM produce_reject AS r WHERE r.event_key = key)
+    AND NOT EXISTS (SELECT FROM pubsub_outbox_source WHERE topic_name = '')
 $$;
 
 -- ==== twinbox_progress
@@ -1236,15 +1277,29 @@ RETURNS TABLE (id text, spelled text)
 LANGUAGE sql
 STABLE
 SET search_path FROM CURRENT
+SET jit TO off
 SECURITY DEFINER
 AS $$
-  WITH listed AS (
-    SELECT DISTINCT id, given, event, topic_name AS topic
+  WITH found AS MATERIALIZED (
+    SELECT DISTINCT id, event_key, event, topic_name AS topic, source
     FROM unnest(ids, keys) AS listed (id, event_key),
          coalesce(twinbox_uuid(id), (SELECT inbox_event_id(attributes) FROM transactional_inbox_dead_letter AS l
                                      WHERE l.id = CAST(substring(listed.id FROM '^[0-9]{1,18}$') AS bigint))) AS event,
-         outbox_origin(event), unnest(ARRAY[event_key, 'event:' || event_key]) AS given
+         outbox_origin(event)
     WHERE topic_name IS NOT NULL
+  ),
+  plain AS MATERIALIZED (
+    SELECT id, event_key
+    FROM (SELECT topic, array_agg(id) AS ids, array_agg(source) AS sources, array_agg(event_key) AS keys
+          FROM (SELECT *, row_number() OVER (PARTITION BY topic) / 1000 AS batch FROM found WHERE event = outbox_event_id(topic, source, event_key)) AS each
+          WHERE coalesce(CAST(nullif(current_setting('twinbox.any_source', true), '') AS boolean), its_source = '')
+          GROUP BY topic, batch) AS batch,
+         twinbox_plain_keys(topic, its_consumer, batch.ids, sources, batch.keys)
+  ),
+  listed AS (
+    SELECT id, given, event, topic
+    FROM found, unnest(ARRAY[event_key, 'event:' || event_key]) AS given
+    WHERE id IN (SELECT id FROM found EXCEPT SELECT id FROM plain)
   ),
   -- A key may be passed to a command for any of the topic's consumers, for no consumer (''), or for the outbox (NULL).
   command AS (
@@ -1265,12 +1320,14 @@ AS $$
     FROM listed JOIN command USING (topic) LEFT JOIN reading USING (n, given)
     GROUP BY id, event, given
   )
-  SELECT DISTINCT ON (id) id, CASE
-    WHEN works THEN given
-    WHEN EXISTS (SELECT FROM pubsub_outbox WHERE event_key IS NOT NULL AND left(event_key, 100) COLLATE "C" = CAST(event AS text)) THEN upper(CAST(event AS text))
-    ELSE CAST(event AS text) END
-  FROM tried
-  ORDER BY id, works DESC, length(given)
+  TABLE plain
+  UNION ALL
+  (SELECT DISTINCT ON (id) id, CASE
+     WHEN works THEN given
+     WHEN EXISTS (SELECT FROM pubsub_outbox WHERE event_key IS NOT NULL AND left(event_key, 100) COLLATE "C" = CAST(event AS text)) THEN upper(CAST(event AS text))
+     ELSE CAST(event AS text) END
+   FROM tried
+   ORDER BY id, works DESC, length(given))
 $$;
 
 -- ==== twinbox_spellings

@@ -10,9 +10,7 @@ SELECT w.topic_name AS topic, w.source,
        extract(EPOCH FROM w.watermark) AS watermark_timestamp_seconds,
        CAST((array_agg(r.error IS NOT NULL ORDER BY r.started_at DESC) FILTER (WHERE r.finished_at IS NOT NULL))[1] AS int) AS failing,
        extract(EPOCH FROM w.overdue) AS overdue_seconds,
-       (SELECT count(*)
-        FROM produce_reject AS j
-        WHERE j.topic_name = w.topic_name AND j.source = w.source) AS rejected_rows,
+       coalesce(min(rejected), 0) AS rejected_rows,
        (SELECT coalesce(sum(b.bytes_billed), 0)
         FROM (SELECT topic_name, source, started_at, bytes_billed FROM produce_run
               UNION ALL SELECT topic_name, source, started_at, bytes_billed FROM produce_preview) AS b
@@ -21,5 +19,6 @@ SELECT w.topic_name AS topic, w.source,
           AND b.started_at >= date_trunc('day', now(), 'UTC')) AS billed_bytes_today
 FROM (SELECT * FROM produce_watermark FULL JOIN produce_schedule USING (topic_name, source) WHERE until IS NULL) AS w
 LEFT JOIN produce_run AS r USING (topic_name, source, backfill)
+LEFT JOIN (SELECT topic_name, source, count(*) AS rejected FROM produce_reject GROUP BY 1, 2) AS j USING (topic_name, source)
 WHERE w.topic_name || '/' || w.source NOT IN (SELECT name FROM twinbox_part WHERE part = 'produce' AND is_retired)
 GROUP BY w.topic_name, w.source, w.watermark, w.overdue

@@ -2,7 +2,10 @@
 -- discarded. For request-run, it shows how each run has ended.
 -- @repair  The repair's number, as the operation audit shows it
 WITH repair AS (
-  SELECT at, action, unnest(ids) AS id FROM twinbox_audit WHERE id = :repair
+  -- While --wait is waiting, it follows a thousand ids at a time.
+  SELECT at, action, unnest(CASE WHEN start IS NULL THEN ids ELSE ids[start + 1 : start + 1000] END) AS id
+  FROM twinbox_audit, CAST(:page_start AS int) AS start
+  WHERE id = :repair
 ),
 followed AS (
   SELECT CASE

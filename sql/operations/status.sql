@@ -13,7 +13,7 @@ WITH stuck (part, name, state, error) AS (
   FROM inbox_failing
   UNION ALL
   SELECT 'inbox', consumer, CASE state WHEN 'discarded' THEN 'discarded after a call' ELSE state END, last_error
-  FROM inbox_message
+  FROM (SELECT consumer, state, call_state, last_error FROM inbox_message OFFSET 0) AS stored
   WHERE state IN ('dead', 'held back') OR state = 'discarded' AND call_state IN ('carried out', 'unknown')
 ),
 kind AS (

@@ -9,6 +9,7 @@ import io.twinbox.command.cli.Target.Side;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.SqlState;
 import io.twinbox.operate.Listing;
+import io.twinbox.operate.Repair;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.SqlOperations.Result;
@@ -36,6 +37,10 @@ import picocli.CommandLine.ParseResult;
 final class OperationCommand implements Callable<Integer> {
 
   private static final int NOT_FINAL = 4;
+
+  /** How many ids outcome.sql follows from {@code page_start} on. */
+  private static final int PAGE = 1000;
+
   private static final String WHO = System.getProperty("user.name");
 
   private final Environment environment;
@@ -175,7 +180,7 @@ final class OperationCommand implements Callable<Integer> {
             "Waiting for the run. It goes on if this command stops, and outcome --repair=%d shows how it has ended.%n",
             result.repair().number());
       }
-      outcome = await(operations, result.repair().number(), seconds);
+      outcome = await(operations, result.repair(), seconds);
       if (json) {
         result.rows().get(0).put("outcome", outcome);
       } else if (isRequest()) {
@@ -287,18 +292,28 @@ final class OperationCommand implements Callable<Integer> {
   }
 
   /** Returns the outcome of a repair when nothing is pending any more, or the time is up. */
-  private List<Map<String, Object>> await(SqlOperations operations, long repair, int seconds)
+  private List<Map<String, Object>> await(SqlOperations operations, Repair repair, int seconds)
       throws InterruptedException {
     SqlFile outcome = SqlFile.named("outcome", SqlFile.readAll("operation", environment));
     Instant end = Instant.now().plusSeconds(seconds);
     Instant readAt = Instant.now();
+    int start = 0;
     while (true) {
       try {
-        List<Map<String, Object>> rows =
-            operations.run(outcome, Map.of("repair", Long.toString(repair)), WHO, false).rows();
+        // Watch one page of a large repair at a time, and count all of it only at the end.
+        boolean isLast = !Instant.now().isBefore(end);
+        boolean isWhole = isLast || repair.count() <= PAGE || start >= repair.count();
+        Map<String, String> arguments =
+            Map.of("repair", "" + repair.number(), "page_start", isWhole ? "" : "" + start);
+        List<Map<String, Object>> rows = operations.run(outcome, arguments, WHO, false).rows();
         readAt = Instant.now();
-        if (!has(rows, "pending") || !readAt.isBefore(end)) {
+        if (isWhole && (isLast || !has(rows, "pending"))) {
           return rows;
+        } else if (isWhole) {
+          start = 0;
+        } else if (!has(rows, "pending")) {
+          start += PAGE;
+          continue;
         }
       } catch (RuntimeException e) {
         // The work goes on after a brief outage of the database, so keep waiting for it.

@@ -69,6 +69,7 @@ class RequestsTest {
     return JdbcClient.create(database)
         .sql(SqlResources.read("sql/operations/outcome.sql"))
         .param("repair", request)
+        .param("page_start", null)
         .query()
         .singleRow()
         .get("outcome");

@@ -102,6 +102,28 @@ class ProduceTest extends ProduceFixture {
   }
 
   @Test
+  void aRowWithTooLongAKeyIsRejectedUnlessItsEventExists() {
+    String key = "x".repeat(10_000);
+    jdbc.update(
+        """
+        WITH event AS (SELECT name, outbox_event_id('orders', 'orders-source', name || ?) AS id FROM unnest(ARRAY['stored', 'deleted']) AS name),
+        stored AS (INSERT INTO pubsub_outbox (id, topic_name, payload) SELECT id, 'orders', 'old' FROM event WHERE name = 'stored')
+        INSERT INTO pubsub_outbox_done SELECT id, 'orders', 'orders-source', substr(sha256('old'), 1, 16), now(), 'm' FROM event WHERE name = 'deleted'
+        """,
+        key);
+    row(key, "longest", "2026-03-01T10:00:00Z");
+    row("stored" + key, "old", "2026-03-01T10:00:01Z");
+    row("deleted" + key, "old", "2026-03-01T10:00:02Z");
+    row("new" + key, "too long", "2026-03-01T10:00:03Z");
+    run();
+
+    assertThat(queued()).containsExactlyInAnyOrder("old", "longest");
+    assertThat(jdbc.queryForObject("SELECT reason FROM produce_reject", String.class))
+        .startsWith("event_key has 10003 bytes; the limit is 10000");
+    assertThat(lastRun()).containsEntry("rows_rejected", 1L).containsEntry("rows_changed", 0L);
+  }
+
+  @Test
   void rowsWithTheSameAttributesAreStillCheckedOneByOne() {
     rows(4);
     query(
