@@ -11,8 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
@@ -36,11 +34,7 @@ class DevJarIT {
   void serveAppliesEveryEventWithTheVariablesOfTheStandIns(@TempDir Path project)
       throws IOException {
     assumeTrue(LocalBigQuery.MISSING == null, LocalBigQuery.MISSING);
-    run("init", project.toString(), "--query", "--no-deploy");
-    Files.writeString(
-        project.resolve("topics/orders/topic.properties"),
-        "twinbox.produce.from=%sT00:00:00Z".formatted(LocalDate.now(ZoneOffset.UTC)),
-        StandardOpenOption.APPEND);
+    run("init", project.toString(), "--query", "--from=2026-01-01", "--no-deploy");
     Path consumer = project.resolve("topics/orders/ledger");
     Files.writeString(
         consumer.resolve("topic.properties"),
@@ -72,6 +66,16 @@ class DevJarIT {
         Patience.eventually()
             .until(() -> database.queryForList("SELECT FROM transactional_inbox").size() == 3);
         assertThat(service.output()).containsOnlyOnce("warning:").contains("a rehearsal");
+
+        Files.writeString(
+            project.resolve("topics/orders/shop.orders.csv"),
+            "B-4,created,7,2026-01-02,2026-01-02 08:00:00\n",
+            StandardOpenOption.APPEND);
+        Patience.eventually().until(() -> standIns.output().contains("shop.orders (4 rows)"));
+        database.queryForList("SELECT twinbox_request_run('produce', 'orders', 'a test')");
+
+        Patience.eventually()
+            .until(() -> database.queryForList("SELECT FROM transactional_inbox").size() == 4);
       } finally {
         standIns.sigterm();
         standIns.exitCode();

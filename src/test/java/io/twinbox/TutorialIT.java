@@ -142,12 +142,12 @@ class TutorialIT {
     String line = command.line();
     if (line.startsWith("cd ")) {
       folder = folder.resolve(line.substring(3));
-    } else if (line.equals("twinbox run")) {
+    } else if (line.startsWith("twinbox run")) {
       assertThat(run).as("The previous run, which the page has not stopped").isNull();
       run = start(line);
       awaitFromRun(command.output() + "…");
-    } else if (line.startsWith("twinbox sql 'SELECT")) {
-      // The emitted event may not have been applied yet, so retry the SELECT.
+    } else if (line.matches("twinbox (sql 'SELECT|reconcile).*")) {
+      // The emitted event may not have been applied yet, so retry the command.
       patiently().untilAsserted(() -> assertShown(line, execute(line), command.output()));
     } else {
       assertShown(line, execute(line), command.output());

@@ -10,6 +10,8 @@ import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -50,6 +52,12 @@ final class InitCommand implements Callable<Integer> {
 
   @Option(names = "--query", description = "Read the topic's events from BigQuery")
   private boolean query;
+
+  @Option(
+      names = "--from",
+      paramLabel = "DAY",
+      description = "With --query: the first day whose rows are emitted, such as 2026-01-01")
+  private LocalDate from;
 
   @Option(
       names = "--google-project",
@@ -95,9 +103,12 @@ final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    Templates templates = new Templates(project, topic, consumer, out);
+    Templates templates = new Templates(project, topic, consumer, from, out, new HashSet<>());
     if (Files.isRegularFile(project)) {
       throw new IllegalArgumentException(project + " is a file. Pass a folder.");
+    }
+    if (from != null && !query) {
+      throw new IllegalArgumentException("--from is the start of a query. Add --query.");
     }
     if (noDeploy
         && hasAny(
@@ -108,7 +119,7 @@ final class InitCommand implements Callable<Integer> {
             "--cloud-run",
             "--kubernetes")) {
       throw new IllegalArgumentException(
-          "--no-deploy writes no deployment, so it goes only with --topic, --consumer and --query.");
+          "--no-deploy writes no deployment, so it goes only with --topic, --consumer, --query and --from.");
     }
     if (cloudRun && (kubernetes || newCluster || ownDatabase)) {
       throw new IllegalArgumentException(
@@ -151,6 +162,9 @@ final class InitCommand implements Callable<Integer> {
     }
     if (!noDeploy) {
       deploy(new Deployment(templates));
+    } else if (query) {
+      // In a deployment, totals need a job and access to BigQuery, which the user has to approve.
+      templates.writeTotals();
     }
     String folder = Shell.quote(project);
     out.printf(

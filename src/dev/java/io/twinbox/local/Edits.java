@@ -12,19 +12,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Detects the file edits that require a local run to restart, as Twinbox cannot reload them. */
+/** Detects the file edits that a local run must act on, as Twinbox cannot reload them. */
 final class Edits {
 
   /** Editing one of these files restarts the local run with an empty database. */
-  private static final String DATA_FILES =
-      "topic\\.properties|query\\.sql|.+\\..+" + SourceTables.ROWS;
+  private static final String DATA_FILES = "topic\\.properties|query\\.sql";
+
+  /** The rows or the schema of a BigQuery table. Excel's lock files begin with a tilde. */
+  private static final String SAMPLE_ROWS = "[^~].*\\..+" + SourceTables.ROWS;
 
   private static final String READ_AT_START = ".+\\.((operation|metric)\\.sql|jar)";
 
   private static final String COPIED_ROUTES = "(produce|publish|consume)\\.camel\\.yaml";
 
-  /** Edited files. If {@code changesData} is true, the run must restart with empty tables. */
-  record Edit(List<Path> files, boolean changesData) {
+  /**
+   * @param files the edited files that require a restart
+   * @param changesData whether that restart must begin with empty tables
+   * @param changesRows whether the local BigQuery's tables must be loaded again
+   */
+  record Edit(List<Path> files, boolean changesData, boolean changesRows) {
 
     /** Returns the folders to restart. A copied route affects only the folder that it is in. */
     List<Folder> affected(List<Folder> folders) {
@@ -59,8 +65,8 @@ final class Edits {
   }
 
   /**
-   * Returns a file edit that requires the local run to restart, or null if there is none. If the
-   * last start failed, any edit causes a restart, because it may have fixed the mistake.
+   * Returns the edits that the local run must act on, or null if there are none. If the last start
+   * failed, any edit causes a restart, because it may have fixed the mistake.
    */
   Edit next(boolean isRunning) {
     List<Path> files = new ArrayList<>();
@@ -68,18 +74,28 @@ final class Edits {
     if (!polled.isEmpty()) {
       trackTableFiles();
     }
+    boolean changesRows = polled.stream().map(Change::file).anyMatch(Edits::isSampleRows);
     for (Change change : polled) {
       Path file = change.file();
       String name = Folders.name(file);
       if (name.matches(DATA_FILES)
           || tables.contains(file)
           || name.equals("handle.camel.yaml") && !change.isEdit()) {
-        return new Edit(List.of(file), true);
+        return new Edit(List.of(file), true, changesRows);
       }
-      if (!isRunning || name.matches(READ_AT_START) || name.matches(COPIED_ROUTES)) {
+      // A new or removed table can decide whether a query runs at all.
+      boolean changesTables = name.endsWith(SourceTables.SCHEMA) && !change.isEdit();
+      if (!isRunning
+          || changesTables
+          || name.matches(READ_AT_START)
+          || name.matches(COPIED_ROUTES)) {
         files.add(file);
       }
     }
-    return files.isEmpty() ? null : new Edit(files, false);
+    return files.isEmpty() && !changesRows ? null : new Edit(files, false, changesRows);
+  }
+
+  private static boolean isSampleRows(Path file) {
+    return Folders.name(file).matches(SAMPLE_ROWS) && Folders.hasQuery(Folders.above(file));
   }
 }

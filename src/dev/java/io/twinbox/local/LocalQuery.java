@@ -26,10 +26,7 @@ final class LocalQuery {
    */
   static boolean canRun(
       Path folder, Map<String, String> arguments, LocalBigQuery bigQuery, PrintWriter out) {
-    Map<String, Object> local = new HashMap<>(arguments);
-    local.put("google.cloud.project", Backends.PROJECT);
-    local.put("bigquery.emulator.host", bigQuery.url());
-    Environment settings = TopicSettings.read(folder, local);
+    Environment settings = settings(folder, arguments, bigQuery);
     try {
       TopicQuery query = TopicQuery.read(folder.resolve("query.sql"), settings);
       query
@@ -49,5 +46,12 @@ final class LocalQuery {
       Thread.currentThread().interrupt();
     }
     return true;
+  }
+
+  static Environment settings(Path folder, Map<String, String> arguments, LocalBigQuery bigQuery) {
+    Map<String, Object> local = new HashMap<>(arguments);
+    local.put("google.cloud.project", Backends.PROJECT);
+    local.put("bigquery.emulator.host", bigQuery.url());
+    return TopicSettings.read(folder, local);
   }
 }

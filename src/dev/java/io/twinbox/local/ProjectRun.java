@@ -65,6 +65,7 @@ public final class ProjectRun implements AutoCloseable {
   private int port;
   private List<Folder> folders;
   private Backends backends;
+  private SampleRows rows;
   private Twinboxes twinboxes;
   private Progress progress;
   private boolean guideShown;
@@ -112,26 +113,34 @@ public final class ProjectRun implements AutoCloseable {
       if (update() && once) {
         return effectIsCorrect && !progress.hasProblems() ? 0 : 1;
       }
-      for (int poll = 0; poll < POLLS_PER_SECOND; poll++) {
-        TimeUnit.MILLISECONDS.sleep(1_000 / POLLS_PER_SECOND);
-        restartIfEdited(edits);
-      }
+      followForASecond(edits);
     }
     out.printf("Events are still in flight after %d minutes.%n", ONCE_TIMEOUT.toMinutes());
     return 1;
   }
 
   /**
-   * Runs only the stand-ins, until the process is stopped. It ignores edits, because a restart
-   * would take the data and the ports away from the service. Returns 1 if the start fails.
+   * Runs only the stand-ins, until the process is stopped. It follows only sample rows, because a
+   * restart would take the data and the ports away from the service. Returns 1 if the start fails.
    */
   public int runStandIns() throws InterruptedException {
     hasOnlyStandIns = true;
     begin();
-    if (start(true)) {
-      Thread.currentThread().join();
+    Edits edits = new Edits(roots);
+    if (!start(true)) {
+      return 1;
     }
-    return 1;
+    while (true) {
+      followForASecond(edits);
+      update();
+    }
+  }
+
+  private void followForASecond(Edits edits) throws InterruptedException {
+    for (int poll = 0; poll < POLLS_PER_SECOND; poll++) {
+      TimeUnit.MILLISECONDS.sleep(1_000 / POLLS_PER_SECOND);
+      follow(edits);
+    }
   }
 
   private void begin() {
@@ -140,9 +149,12 @@ public final class ProjectRun implements AutoCloseable {
     logging.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.OFF);
   }
 
-  synchronized void restartIfEdited(Edits edits) {
+  synchronized void follow(Edits edits) {
     Edit edit = edits.next(progress != null);
-    if (edit != null && !isClosed) {
+    if (edit != null && edit.changesRows() && rows != null) {
+      rows.reload();
+    }
+    if (edit != null && !edit.files().isEmpty() && !hasOnlyStandIns && !isClosed) {
       boolean isFresh = edit.changesData() || backends == null;
       out.printf(
           "%n%s has changed. Starting again%s ...%n",
@@ -222,6 +234,7 @@ public final class ProjectRun implements AutoCloseable {
     backends = new Backends(portIfFree(port), guide.devServer(), needsBigQuery);
     port = backends.postgres == null ? 0 : backends.postgres.port();
     backends.prepare(folders, note -> out.println("note: " + note));
+    rows = needsBigQuery ? new SampleRows(backends, folders, arguments, out) : null;
     guide.fill(backends);
     recordRun(backends.url());
     if (needsBigQuery && backends.bigQuery.tables().isEmpty()) {
@@ -236,12 +249,13 @@ public final class ProjectRun implements AutoCloseable {
         .forEach((name, value) -> out.printf("  %s=%s \\%n", name, Shell.quote(value)));
     out.printf(
         """
-          %s serve
+          %s
 
         Log in to its console as user, with the password local. In a new terminal, other commands need no variables.
-        Ctrl-C stops the stand-ins and deletes the data. Start them again after you edit a table's files.
+        The stand-ins follow your edits to BigQuery's rows. Start them again after you edit PostgreSQL's tables.
+        Ctrl-C stops them and deletes the data.
         """,
-        Shell.program());
+        ServeVariables.command(roots));
     out.flush();
   }
 
@@ -279,6 +293,9 @@ public final class ProjectRun implements AutoCloseable {
   /** Prints the progress, and returns whether no events are in flight. */
   synchronized boolean update() {
     try {
+      if (rows != null && rows.report() && progress != null) {
+        progress.interrupt();
+      }
       if (progress == null || !progress.update()) {
         return false;
       }
@@ -313,6 +330,7 @@ public final class ProjectRun implements AutoCloseable {
     if (withBackends && backends != null) {
       backends.close();
       backends = null;
+      rows = null;
     }
   }
 

@@ -1,20 +1,39 @@
 package io.twinbox.local;
 
+import io.twinbox.command.cli.Shell;
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.files.Folders;
 import io.twinbox.serve.Folder;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The environment variables with which {@code serve} uses the stand-ins of a local run. */
+/**
+ * The command and the environment variables with which {@code serve} uses the stand-ins of a local
+ * run.
+ */
 final class ServeVariables {
 
   private static final String PUBLISHED_TO = "twinbox.dispatch.topic";
 
   private ServeVariables() {}
+
+  /** After {@code run topics}, serve must not load other projects in the same repository. */
+  static String command(List<Path> roots) {
+    boolean isInTopics =
+        roots.stream()
+            .map(Folders::absolute)
+            .allMatch(
+                root ->
+                    Folders.project(root)
+                        .filter(top -> root.startsWith(top.resolve("topics")))
+                        .isPresent());
+    return Shell.program() + (isInTopics ? " serve topics" : " serve");
+  }
 
   static Map<String, String> of(Backends backends, List<Folder> folders) {
     Map<String, String> settings = backends.settings();

@@ -41,7 +41,7 @@ final class ServeCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "PROJECT",
       defaultValue = ".",
-      description = "The project's folder (default: this folder)")
+      description = "The project's folder, or its folder topics (default: this folder)")
   private Path project;
 
   @Option(
@@ -96,7 +96,8 @@ final class ServeCommand implements Callable<Integer> {
     // Require the whole project, and not one of its subfolders. Without the rest of the project, a
     // folder could get the wrong settings, or a secret that is meant for another consumer.
     Path whole = Folders.project(project).orElse(project);
-    if (Folders.absolute(project).startsWith(whole.resolve("topics"))) {
+    Path topics = whole.resolve("topics");
+    if (Folders.absolute(project).startsWith(topics) && !Folders.isSame(project, topics)) {
       throw new IllegalArgumentException(
           "%s is only a part of a project. Pass %s, and leave out folders with --without."
               .formatted(project, whole));

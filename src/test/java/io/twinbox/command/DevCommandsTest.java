@@ -131,6 +131,15 @@ class DevCommandsTest implements LocalBackends {
     assertThat(run(1, "check DIR")).contains("query.sql has the start date 2026-01-01");
   }
 
+  @Test
+  void aProjectWithAFirstDayAndTotalsPassesTheStrictCheck() {
+    assertThat(run(2, "init DIR --from=2026-01-01")).contains("Add --query");
+    assertThat(run(0, "init DIR --query --from=2026-01-01 --no-deploy"))
+        .contains("orders.totals.bigquery.sql");
+
+    run(0, "check DIR --strict");
+  }
+
   private void edit(String name, String correct, String mistaken) throws IOException {
     Path file = project.resolve("topics").resolve(name);
     Files.writeString(file, Files.readString(file).replace(correct, mistaken));

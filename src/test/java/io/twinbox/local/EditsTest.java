@@ -21,7 +21,7 @@ class EditsTest {
     "orders/store.sql, true,",
     "orders/a.test.yaml, true,",
     "orders/a.operation.sql, true, false",
-    "orders/shop.orders.csv, true, true",
+    "orders/query.sql, true, true",
     "business-tables.sql, true, true",
     "db/V2__column.sql, true, true",
     "orders/mail/topic.properties, true, true",
@@ -42,7 +42,34 @@ class EditsTest {
 
     assertThat(edits.next(isRunning)).as("while it may still be written").isNull();
     assertThat(edits.next(isRunning))
-        .isEqualTo(changesData == null ? null : new Edit(List.of(file), changesData));
+        .isEqualTo(changesData == null ? null : new Edit(List.of(file), changesData, false));
     assertThat(edits.next(isRunning)).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "shop.orders.csv, true, false",
+    "shop.orders.JSON, true, false",
+    "shop.orders.schema.json, true, false",
+    "shop.prices.schema.json, true, true",
+    "~$shop.orders.csv, false, false",
+    ".~lock.shop.orders.csv#, false, false",
+    "shop.orders.csv.tmp, false, false",
+    "mail/texts.de.json, false, false"
+  })
+  void sampleRowsAreLoadedAgainWithoutLosingData(
+      String name, boolean reloads, boolean restarts, @TempDir Path topic) throws IOException {
+    Files.createDirectory(topic.resolve("mail"));
+    for (String file : List.of("query.sql", "shop.orders.schema.json", "mail/topic.properties")) {
+      Files.createFile(topic.resolve(file));
+    }
+    Edits edits = new Edits(List.of(topic));
+
+    Path file = Files.writeString(topic.resolve(name), "edited");
+    Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
+    edits.next(true);
+
+    assertThat(edits.next(true))
+        .isEqualTo(reloads ? new Edit(restarts ? List.of(file) : List.of(), false, true) : null);
   }
 }

@@ -125,7 +125,7 @@ class ProjectRunTest {
   private String outputOfPolls(ProjectRun run, Edits edits) {
     out.getBuffer().setLength(0);
     for (int poll = 0; poll < 5; poll++) {
-      run.restartIfEdited(edits);
+      run.follow(edits);
     }
     return out.toString();
   }

@@ -3,7 +3,6 @@ package io.twinbox.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.cloud.bigquery.QueryJobConfiguration;
-import io.twinbox.testing.Tutorial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +13,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs every query of docs/query.md and docs/query-recipes.md. */
+/** Runs the queries of docs/query.md and docs/query-recipes.md, as does MoneyRecipesTest. */
 @Tag("slow")
 class QueryDocumentationTest extends ProduceFixture {
 
@@ -56,7 +54,8 @@ class QueryDocumentationTest extends ProduceFixture {
        {"name": "booked_on", "type": "DATE"}, {"name": "issued_on", "type": "DATE"},
        {"name": "used_on", "type": "DATE"}, {"name": "happened_on", "type": "DATE"},
        {"name": "loaded_on", "type": "DATE"}, {"name": "loaded_at", "type": "TIMESTAMP"},
-       {"name": "updated_at", "type": "TIMESTAMP"}, {"name": "deleted_at", "type": "TIMESTAMP"}]
+       {"name": "updated_at", "type": "TIMESTAMP"}, {"name": "deleted_at", "type": "TIMESTAMP"},
+       {"name": "dbt_valid_from", "type": "TIMESTAMP"}, {"name": "dbt_valid_to", "type": "TIMESTAMP"}]
       """;
 
   private final List<String> loaded = new ArrayList<>();
@@ -225,7 +224,7 @@ class QueryDocumentationTest extends ProduceFixture {
 
   /** The local BigQuery has no INSERT, so this appends the rows of the statement's SELECT. */
   private void copyNewRows() throws Exception {
-    String select = example("INSERT INTO").replaceFirst("INSERT INTO .*", "");
+    String select = example("INTO billing").replaceFirst("INSERT INTO .*", "");
     QueryJob job =
         new QueryRunner(twinbox.getEnvironment(), "")
             .dryRun(
@@ -291,16 +290,22 @@ class QueryDocumentationTest extends ProduceFixture {
     run();
   }
 
-  /** ReloadedTutorialTest runs this query. */
   @Test
-  void theFirstExampleIsTheTutorialsQuery(@TempDir Path project) throws IOException {
-    Tutorial.writeProject(Files.readString(Path.of("docs/tutorial-bigquery.md")), project);
-    assertThat(project.resolve("topics/usage/query.sql")).hasContent(example("FROM shop.usage"));
+  void theFirstExampleSendsItsRowsOnceAlthoughItsTableIsReloaded() throws IOException {
+    query(
+        example("FROM shop.usage")
+            .replace(
+                "shop.usage",
+                "(SELECT event_id AS id, customer, 'paid' AS plan, amount, booked_on AS used_on, updated_at AS loaded_at FROM billing.bookings)"));
+    runBeforeAndAfterAReload();
+    assertThat(keys()).containsExactly("2", "3");
   }
 
   static List<String> otherExamples() throws IOException {
     List<String> examples = examples("billing.(invoices|bookings|deleted_bookings)");
-    assertThat(examples("SELECT")).as("six have a test of their own").hasSize(examples.size() + 6);
+    assertThat(examples("AS event_key"))
+        .as("six have a test of their own")
+        .hasSize(examples.size() + 6);
     return examples;
   }
 
@@ -340,7 +345,7 @@ class QueryDocumentationTest extends ProduceFixture {
   private static String template() throws IOException {
     return Files.readString(Path.of("src/dev/resources/io/twinbox/dev/templates/query.sql"))
         .replace("%SOURCE%", "(SELECT * REPLACE (event_id AS id) FROM billing.bookings)")
-        .replace("%TODAY%", "2026-01-01");
+        .replace("%START%", "2026-01-01");
   }
 
   static List<String> queriesWithAStartDate() throws IOException {
@@ -361,7 +366,7 @@ class QueryDocumentationTest extends ProduceFixture {
         List.of(
             """
             {"id": 1, "event_id": "1", "usage_id": "1", "version": 1, "customer_id": "C-1", "plan": "paid", "amount": "5", "cost": "5", \
-            "loaded_on": "2026-03-01", "loaded_at": "%1$s", "updated_at": "%1$s", "deleted_at": "%1$s"}\
+            "loaded_on": "2026-03-01", "loaded_at": "%1$s", "updated_at": "%1$s", "deleted_at": "%1$s", "dbt_valid_from": "%1$s"}\
             """
                 .formatted("2026-03-01T08:00:00Z")));
     query(

@@ -168,6 +168,7 @@ class ServeSettingsTest {
         Commands.line(new MockEnvironment(), arguments -> {}, null).setErr(new PrintWriter(errors));
 
     assertThat(line.execute("serve", root.toString())).isEqualTo(1);
+    assertThat(line.execute("serve", root.resolve("topics").toString())).isEqualTo(1);
     assertThat(line.execute("serve", project.path("orders").toString())).isEqualTo(2);
 
     assertThat(errors.toString())

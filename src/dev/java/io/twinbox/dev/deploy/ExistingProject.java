@@ -31,7 +31,8 @@ public final class ExistingProject {
       TopicSettings.read(dir, Map.of()).getRequiredProperty("topic.name");
       String consumer = path.getNameCount() == 1 ? null : Folders.name(dir);
       String topic = path.getName(0).toString();
-      folders.put(dir, new Deployment(new Templates(project, topic, consumer, out, reported)));
+      folders.put(
+          dir, new Deployment(new Templates(project, topic, consumer, null, out, reported)));
     }
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -25,13 +26,19 @@ import org.apache.camel.CamelContext;
  * Writes the initial files of a project, a topic and a consumer. It never replaces a file.
  *
  * @param consumer the consumer's name, or null to create only a topic
+ * @param from the first day that a query reads, or null if the user has yet to choose it
  * @param reported the files that have already been printed as created or changed
  */
 public record Templates(
-    Path project, String topic, String consumer, PrintWriter out, Set<Path> reported) {
+    Path project,
+    String topic,
+    String consumer,
+    LocalDate from,
+    PrintWriter out,
+    Set<Path> reported) {
 
   private static final Pattern TOKEN =
-      Pattern.compile("%(TOPIC|CONSUMER|SOURCE|TABLE|NAME|DEPLOY|SCHEMA|URL|FOLDER|TODAY)%");
+      Pattern.compile("%(TOPIC|CONSUMER|SOURCE|TABLE|NAME|DEPLOY|SCHEMA|URL|FOLDER|START)%");
 
   /** The URL of Camel's JSON schema, which editors use to complete and validate routes. */
   private static final String SCHEMA =
@@ -53,7 +60,7 @@ public record Templates(
   }
 
   public Templates(Path project, String topic, String consumer, PrintWriter out) {
-    this(project, topic, consumer, out, new HashSet<>());
+    this(project, topic, consumer, null, out, new HashSet<>());
   }
 
   public Path topicDir() {
@@ -104,11 +111,19 @@ public record Templates(
     writeQueryTest();
   }
 
-  /** Adds the query's start time to topic.properties, for the user to fill in. */
+  public void writeTotals() throws IOException {
+    for (String file : List.of("totals.bigquery.sql", "totals.postgres.sql")) {
+      write(file, consumerDir().resolve(topic + "." + file));
+    }
+  }
+
+  /** Adds the query's start time to topic.properties, or a line for the user to fill in. */
   private void askForStart() throws IOException {
     Path file = topicDir().resolve("topic.properties");
     String settings = TopicFile.read(file).stripTrailing() + "\n";
-    Files.writeString(file, settings + read("query.properties"));
+    String start = from == null ? "$0" : "$1" + from + "T00:00:00Z";
+    Files.writeString(
+        file, settings + read("query.properties").replaceFirst("#(twinbox\\S+=)", start));
     changed(file);
   }
 
@@ -168,7 +183,7 @@ public record Templates(
             entry("SCHEMA", SCHEMA),
             entry("URL", SettingNames.variable(topic + "." + consumer + ".provider.url")),
             entry("FOLDER", pathInRepository().replace("'", "''")),
-            entry("TODAY", LocalDate.now(ZoneOffset.UTC).toString()),
+            entry("START", (from == null ? LocalDate.now(ZoneOffset.UTC) : from).toString()),
             entry("TOPIC", topic),
             entry("CONSUMER", String.valueOf(consumer)),
             entry("SOURCE", "shop." + sqlName(topic)),

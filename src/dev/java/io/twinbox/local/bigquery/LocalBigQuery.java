@@ -52,7 +52,7 @@ public final class LocalBigQuery implements AutoCloseable {
   /** Why no queries run on this machine, or null if they do. */
   public static final String MISSING = missingEngine();
 
-  private final Map<String, Table> tables = new ConcurrentHashMap<>();
+  private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
   private final Faults faults = new Faults();
   private final RestApi api;
   private final ExecutorService threads =
@@ -61,7 +61,7 @@ public final class LocalBigQuery implements AutoCloseable {
   private final HttpServer server;
 
   private LocalBigQuery(String project) throws IOException {
-    api = new RestApi(project, tables, faults, threads);
+    api = new RestApi(project, () -> tables, faults, threads);
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.setExecutor(threads);
     server.createContext("/", this::handle);
@@ -127,6 +127,11 @@ public final class LocalBigQuery implements AutoCloseable {
 
   public void dropTable(String dataset, String table) {
     tables.remove(dataset + "." + table);
+  }
+
+  /** Takes over the other's tables. A query sees either all the old tables or all the new ones. */
+  public void replaceTables(LocalBigQuery other) {
+    tables = other.tables;
   }
 
   /** Appends rows in JSON. */

@@ -23,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.web.util.UriComponentsBuilder;
@@ -61,12 +62,12 @@ final class RestApi {
   }
 
   private final String project;
-  private final Map<String, Table> tables;
+  private final Supplier<Map<String, Table>> tables;
   private final Faults faults;
   private final Executor threads;
   private final Map<String, Job> jobs = new ConcurrentHashMap<>();
 
-  RestApi(String project, Map<String, Table> tables, Faults faults, Executor threads) {
+  RestApi(String project, Supplier<Map<String, Table>> tables, Faults faults, Executor threads) {
     this.project = project;
     this.tables = tables;
     this.faults = faults;
@@ -172,7 +173,7 @@ final class RestApi {
 
   private Query query(ObjectNode configuration) {
     JsonNode query = configuration.path("query");
-    return new Query(query.path("query").asText(), query.path("queryParameters"), tables);
+    return new Query(query.path("query").asText(), query.path("queryParameters"), tables.get());
   }
 
   private Job start(String id, ObjectNode configuration) {

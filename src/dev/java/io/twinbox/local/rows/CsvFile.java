@@ -25,7 +25,6 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,7 +53,7 @@ final class CsvFile {
 
   private static final Pattern TOTAL =
       Pattern.compile(
-          "(?iu)(.+ )?((sub-?)?totals?|sum|(gesamt|zwischen)?(summe|ergebnis)|gesamt|totale|totaal|total g.n.ral)");
+          "(?iu)(?:(.+) )??((sub-?)?totals?|sum|(gesamt|zwischen)?(summe|ergebnis)|gesamt|totale|totaal|total g.n.ral)");
 
   private final Path file;
   private final Consumer<String> notes;
@@ -123,12 +123,18 @@ final class CsvFile {
       throw new StartupException(
           file, line, "the quotes of this row do not match", "Double each quote inside a value.");
     }
-    for (Map.Entry<Integer, CSVRecord> record : records.entrySet()) {
-      if (isTotal(record.getValue(), order, records.values())) {
-        notes.accept(
-            "%s:%d: this line is a total, and is left out".formatted(file, record.getKey()));
+    List<CSVRecord> below = List.copyOf(records.values());
+    List<CSVRecord> above = new ArrayList<>();
+    int lastTotal = 0;
+    for (int number : records.keySet()) {
+      CSVRecord record = below.get(0);
+      below = below.subList(1, below.size());
+      if (isTotal(record, number, order, above, above.subList(lastTotal, above.size()), below)) {
+        notes.accept("%s:%d: this line is a total, and is left out".formatted(file, number));
+        lastTotal = above.size();
       } else {
-        rows.add(readRow(record.getValue(), record.getKey(), order, cells));
+        rows.add(readRow(record, number, order, cells));
+        above.add(record);
       }
     }
     new Notations(file, separator).convert(cells);
@@ -136,40 +142,58 @@ final class CsvFile {
   }
 
   /**
-   * Returns whether a CSV line is a spreadsheet's totals row. The label "Total" is not enough to
-   * tell, because it could be a customer's name. So this also looks for sums and empty cells.
+   * Returns whether a line is a spreadsheet's total. No label proves that, because it could be a
+   * customer's name, so all its numbers must add up. Throws if the line could be either.
+   *
+   * @param group the rows since the previous total
    */
-  private static boolean isTotal(
-      CSVRecord record, List<JsonNode> order, Collection<CSVRecord> all) {
+  private boolean isTotal(
+      CSVRecord record,
+      int line,
+      List<JsonNode> order,
+      List<CSVRecord> above,
+      List<CSVRecord> group,
+      List<CSVRecord> below) {
     List<Integer> filled =
         IntStream.range(0, record.size()).filter(i -> !cell(record, i).isEmpty()).boxed().toList();
-    boolean hasLabel = isLabel(record, filled.get(0));
+    int first = filled.get(0);
+    Matcher label = TOTAL.matcher(cell(record, first).replaceFirst(" ?:$", ""));
+    boolean hasLabel = label.matches();
     List<Integer> numbers =
         filled.stream()
             .skip(hasLabel ? 1 : 0)
             .filter(i -> i < order.size() && order.get(i) != null)
             .toList();
+    List<CSVRecord> others = above.isEmpty() ? below : above;
     if (!numbers.stream().allMatch(i -> isNumeric(order.get(i)))
-        || (!hasLabel && !record.equals(Iterables.getLast(all)))) {
+        || others.isEmpty()
+        || (!hasLabel && !below.isEmpty())) {
       return false;
     }
-    List<CSVRecord> others =
-        all.stream()
-            .filter(other -> !other.equals(record) && !isLabel(other, filled.get(0)))
-            .toList();
     boolean lacksValue =
         IntStream.range(0, order.size())
             .filter(i -> order.get(i) != null && !numbers.contains(i))
-            .filter(i -> i != filled.get(0) || isNumeric(order.get(i)))
+            .filter(i -> i != first || isNumeric(order.get(i)))
             .anyMatch(i -> others.stream().noneMatch(other -> cell(other, i).isEmpty()));
-    boolean isSum = numbers.stream().anyMatch(i -> isSum(record, others, i));
-    return hasLabel
-        ? !others.isEmpty() && (lacksValue || isSum)
-        : others.size() > 1 && lacksValue && isSum;
-  }
-
-  private static boolean isLabel(CSVRecord record, int i) {
-    return TOTAL.matcher(cell(record, i).replaceFirst(" ?:$", "")).matches();
+    // A spreadsheet writes "Total", "Grand Total", or "ACME Total" below the rows of ACME.
+    boolean isUsual =
+        hasLabel
+            && (label.group(1) == null
+                || label.group(1).equalsIgnoreCase("grand")
+                || label.group(1).equals(cell(Iterables.getLast(others), first)));
+    boolean addsUp =
+        (!numbers.isEmpty() || record.size() < order.size())
+            && Stream.of(others, group)
+                .filter(rows -> rows.size() > (isUsual ? 0 : 1))
+                .anyMatch(rows -> numbers.stream().allMatch(i -> isSum(record, rows, i)));
+    if (isUsual ? lacksValue && !addsUp : hasLabel && addsUp) {
+      throw new StartupException(
+          file,
+          line,
+          "this line could be a total or a row",
+          "Remove it if it is a total. Otherwise, save the rows as JSON.");
+    }
+    return addsUp && (isUsual || (!hasLabel && lacksValue));
   }
 
   private static boolean isNumeric(JsonNode column) {

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  */
 public final class SourceTables {
 
-  private static final String SCHEMA = ".schema.json";
+  public static final String SCHEMA = ".schema.json";
 
   public static final String ROWS = "(?i:\\.(csv|tsv|json|jsonl|ndjson))";
 

@@ -11,4 +11,4 @@ FROM %SOURCE% AS event
 WHERE event.updated_at >= @since
   AND event.updated_at < @until
   -- The start date is the day of twinbox.produce.from. Earlier rows are never emitted, even if a reload renews their updated_at.
-  AND (event.happened_on >= '%TODAY%' OR event.happened_on IS NULL)
+  AND (event.happened_on >= '%START%' OR event.happened_on IS NULL)

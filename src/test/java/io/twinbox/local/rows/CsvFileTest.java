@@ -113,6 +113,15 @@ class CsvFileTest {
           order_id,amount~A,1.50~B,2~,3.50 => A B => :4: this line is a total
           at,order_id,amount~2026-01-01,A,5~,A Total,5~2026-01-01,B,3~,Grand Total,8 => A B => :3: this line
           order_id,Remarks,amount~A,call back,1 => A => :1: the table has no column `Remarks`
+          order_id,amount,at~Total,3,~A,1,2026-01-01~B,2,2026-01-01 => A B => :2: this line is a total
+          order_id,amount,at~A,1,2026-01-01~Total,1,~B,2,2026-01-01 => A B => :3: this line is a total
+          order_id,amount,quantity~A,1,1~Lucky Dim Sum,7, => A Lucky_Dim_Sum =>\s
+          order_id,amount,quantity~A,1,1~Lucky Dim Sum,, => A Lucky_Dim_Sum =>\s
+          order_id,amount,quantity~A,7,1~Auto Total,7,1 => A Auto_Total =>\s
+          order_id,amount,at~A,1,2026-01-01~Dim Sum,7,~Total,8, => A Dim_Sum => :4: this line is a total
+          order_id,amount,quantity~A,1,1~Total,7,1 => A Total =>\s
+          order_id,amount,quantity~A,0,1~B,0,1~,0,5 => A B null =>\s
+          order_id~A~Total => A Total =>\s
           order_id,amount~A,1.50~Total,7 => A Total =>\s
           order_id,amount,at~A,1,2026-01-01~Total,1,2026-01-01 => A Total =>\s
           """)
@@ -121,7 +130,7 @@ class CsvFileTest {
     Path file = Files.writeString(folder.resolve("a.b.csv"), lines.replace('~', '\n'));
 
     assertThat(new CsvFile(file, COLUMNS, notes::add).rows())
-        .extracting(row -> row.values().get("order_id").asText())
+        .extracting(row -> row.values().path("order_id").asText("null").replace(' ', '_'))
         .containsExactly(ids.split(" "));
     assertThat(String.join("\n", notes)).matches(note == null ? "" : "(?s).*\\Q" + note + "\\E.*");
   }
@@ -142,6 +151,9 @@ class CsvFileTest {
           order_id,amount~A,1,50 => :2: value 3 has no column
           order_id,amuont~A,1 => :1: unknown column `amuont`
           order_id,amount~"A,1~B,2 => :2: the quotes of this row do not match
+          order_id,amount,at~A,1,2026-01-01~Total,7, => :3: this line could be a total or a row
+          order_id,amount~A,10~B,20~Lucky Dim Sum,30 => :4: this line could be a total or a row
+          order_id,amount~A,1~Total, => :3: this line could be a total or a row
           A,1 => :1: there is no header
           """)
   void ambiguousOrMalformedInputIsRejectedWithItsLineNumber(String lines, String error) {

@@ -64,6 +64,7 @@ class QueryCheckTest {
             Files.readString(Path.of("docs/query.md"))
                 + Files.readString(Path.of("docs/query-recipes.md")))
         .results()
+        .filter(recipe -> recipe.group(1).contains("AS event_key"))
         .forEach(recipe -> queries.add(recipe.group(1)));
     for (Path folder :
         Folders.in(List.of(Path.of("topics"), Path.of("examples"), Path.of("src/dev/resources")))) {

@@ -1,0 +1,4 @@
+-- Returns what the ledger has for each row.
+SELECT id, sum(amount) AS total, count(*) AS total_rows
+FROM %TABLE%
+GROUP BY id
