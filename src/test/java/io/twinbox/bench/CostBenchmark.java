@@ -99,10 +99,10 @@ public final class CostBenchmark {
               StringUtils.abbreviateMiddle(name, "...", 79),
               few.pages,
               many.pages,
-              many.pages / Math.max(1.0, few.pages),
+              (double) many.pages / Math.max(1, few.pages),
               few.millis,
               many.millis,
-              many.millis / Math.max(10.0, few.millis),
+              (double) many.millis / Math.max(10, few.millis),
               many.remark);
         });
   }
