@@ -40,6 +40,7 @@ final class ServeVariables {
     // Even without a local BigQuery, no query may reach Google.
     settings.putIfAbsent("bigquery.emulator.host", "127.0.0.1:1");
     settings.put(StandIn.URL_FOR_SERVE, backends.provider.url());
+    settings.put(StandIn.DATABASE, backends.url());
     settings.put(StandIn.ALLOWED_HOSTS, "");
     settings.put("server.address", "127.0.0.1");
     settings.put("spring.security.user.password", "local");

@@ -11,6 +11,9 @@ public final class StandIn {
   /** Passes that URL to {@code serve}, which stays as strict about settings as in production. */
   public static final String URL_FOR_SERVE = "local-run.send-requests-to";
 
+  /** The only database in which {@code serve} may book the stand-in's responses. */
+  public static final String DATABASE = "local-run.database";
+
   public static final String ALLOWED_HOSTS = "local-run.allowed-hosts";
 
   private StandIn() {}

@@ -4,6 +4,7 @@ import io.twinbox.config.OwnVariables;
 import io.twinbox.config.PropertiesFileCheck;
 import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
+import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
@@ -172,6 +173,15 @@ final class FolderSettings {
           new Finding(
               "TWINBOX_MIGRATIONS=only would keep every folder from working",
               "Unset it. serve migrates the database when it starts."));
+    }
+    if (shared.containsProperty(StandIn.URL_FOR_SERVE)
+        && !shared
+            .getProperty(StandIn.DATABASE, "none")
+            .equals(shared.resolvePlaceholders("${spring.datasource.url:}"))) {
+      findings.add(
+          new Finding(
+              "LOCAL_RUN_SEND_REQUESTS_TO would book a stand-in's responses in a database that is not the local run's",
+              "Unset it. If this database is only for rehearsals, set LOCAL_RUN_DATABASE to its URL."));
     }
     return findings;
   }

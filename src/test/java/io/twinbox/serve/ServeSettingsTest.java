@@ -160,6 +160,19 @@ class ServeSettingsTest {
   }
 
   @Test
+  void aStandInsResponsesAreBookedOnlyInTheLocalRunsDatabase() {
+    String rehearsal =
+        "LOCAL_RUN_SEND_REQUESTS_TO=http://127.0.0.1:1 LOCAL_RUN_DATABASE=jdbc:postgresql:local SPRING_DATASOURCE_URL=jdbc:postgresql:";
+
+    assertThat(
+            new FolderSettings(folders(), variables(rehearsal + "local"), Map.of()).checkShared())
+        .isEmpty();
+    assertThat(new FolderSettings(folders(), variables(rehearsal + "shop"), Map.of()).checkShared())
+        .asString()
+        .contains("would book a stand-in's responses");
+  }
+
+  @Test
   void theServeCommandReportsEveryMisconfiguredFolder() throws IOException {
     Files.delete(project.path("orders/warehouse/handle.camel.yaml"));
     project.set("stock/mail", "twinbox.consume.concurrency=0");
