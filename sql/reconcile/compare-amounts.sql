@@ -4,7 +4,8 @@ WITH summed AS MATERIALIZED (
          CASE WHEN max(abs(coalesce(bigquery, postgres))) >= 'Infinity' THEN 'NaN'
               WHEN coalesce(sum(bigquery), 0) = coalesce(sum(postgres), 0) THEN 'equal'
               WHEN max(watermark) >= :settled THEN 'unsettled'
-              WHEN max(watermark) < least(CAST(:from AS timestamptz), CAST(:origin AS timestamptz)) AND sum(postgres) IS NULL THEN 'before the start'
+              WHEN max(watermark) < least(CAST(:from AS timestamptz), CAST(:origin AS timestamptz)) AND sum(postgres) IS NULL
+                   AND NOT :has_start_date THEN 'before the start'
               ELSE 'different' END AS state,
          max(watermark) AS watermark
   FROM twinbox_amount

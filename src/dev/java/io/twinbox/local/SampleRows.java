@@ -8,6 +8,7 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.rows.SourceTables;
 import io.twinbox.produce.RangeQuery;
+import io.twinbox.produce.StartDate;
 import io.twinbox.produce.Tally;
 import io.twinbox.serve.Folder;
 import java.io.PrintWriter;
@@ -16,7 +17,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.springframework.core.env.Environment;
@@ -34,7 +35,12 @@ final class SampleRows {
   private final List<Path> queries;
   private final Map<String, String> arguments;
   private final PrintWriter out;
-  private final List<Path> unreported = new ArrayList<>();
+
+  /**
+   * The queries that have not run since the last save, with the first save that was not reported.
+   */
+  private final Map<Path, Timestamp> unreported = new LinkedHashMap<>();
+
   private Timestamp savedAt;
 
   SampleRows(
@@ -57,14 +63,13 @@ final class SampleRows {
       return;
     }
     savedAt = Timestamp.from(Instant.now());
-    unreported.clear();
-    unreported.addAll(queries);
+    queries.forEach(folder -> unreported.putIfAbsent(folder, savedAt));
     out.println("BigQuery now has " + String.join(", ", backends.bigQuery.tables()) + ".");
   }
 
   /** Reports each query's first successful run after a reload. Returns whether it has printed. */
   boolean report() {
-    return unreported.removeIf(this::report);
+    return unreported.keySet().removeIf(this::report);
   }
 
   private boolean report(Path folder) {
@@ -76,18 +81,25 @@ final class SampleRows {
               .param("topic", settings.getProperty("topic.name"))
               .param("source", settings.getProperty("twinbox.source"))
               .param("saved_at", savedAt)
+              .param("first_saved_at", unreported.get(folder))
               .query()
               .listOfRows();
       if (runs.isEmpty()) {
         return false;
       }
-      out.println(runs.get(0).get("summary"));
+      Map<String, Object> run = runs.get(0);
+      out.println(run.get("summary"));
+      Path query = folder.resolve("query.sql");
+      if (run.get("since") instanceof Timestamp start
+          && StartDate.excludesDaysBefore(query, start.toInstant())) {
+        run.put("since", Timestamp.from(Instant.EPOCH));
+      }
       try (Tally tally = new Tally(database, settings, List.of(), false)) {
-        new RangeQuery(folder.resolve("query.sql"), settings)
-            .run(runs.get(0), cost -> {}, progress -> {}, warning -> {})
+        new RangeQuery(query, settings)
+            .run(run, cost -> {}, progress -> {}, warning -> {})
             .forEachRemaining(tally::add);
         jdbc.sql(LATE)
-            .params(runs.get(0))
+            .params(run)
             .param(
                 "program",
                 Shell.program(new StandardEnvironment(), folder, new NamedFolders(folder)))

@@ -2,7 +2,7 @@
 SELECT format('The query of %s has run: %s emitted, %s changed, %s rejected.', r.topic_name,
               -- An earlier run may have emitted the rows, even one that was under way when they were saved.
               (SELECT sum(rows_queued) FROM produce_run
-               WHERE (topic_name, source, backfill) = (r.topic_name, r.source, '') AND finished_at >= :saved_at),
+               WHERE (topic_name, source, backfill) = (r.topic_name, r.source, '') AND finished_at >= :first_saved_at),
               -- Unlike rows_changed, this leaves out changes that have been accepted.
               (SELECT count(*) FROM produce_changed
                WHERE (topic_name, source) = (r.topic_name, r.source) AND last_seen_at >= :saved_at AND accepted_hash IS DISTINCT FROM payload_hash),

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +48,9 @@ class MoneyRecipesTest {
     write(
         "usage/ledger/topic.properties",
         "topic.name=usage\nsubscription.name=usage-ledger\ntwinbox.consumer=ledger");
-    write("sample-rows.sql", "INSERT INTO account VALUES ('A', 'pm_a'), ('B', 'pm_b')");
+    write(
+        "sample-rows.sql",
+        "INSERT INTO account VALUES ('A', 'pm_a'), ('B', 'pm_b'), ('org/B', 'pm_c')");
     copy("business-tables.sql", "CREATE TABLE account");
     copy("usage/query.sql", "-cost, dbt_valid_to");
     copy("usage/ledger/handle.camel.yaml", "direct:handle");
@@ -95,7 +98,8 @@ class MoneyRecipesTest {
         "topics/usage/billing.usage_history.csv",
         "usage_id,customer_id,used_on,cost,dbt_valid_from,dbt_valid_to\n"
             + String.join("\n", lines),
-        "0 changed, 0 rejected");
+        "0 changed, %d rejected"
+            .formatted(Stream.of(rows).filter(row -> row.matches(".*,(,.*)?")).count()));
   }
 
   private List<String> select(String columns, String table) {
@@ -127,6 +131,18 @@ class MoneyRecipesTest {
   }
 
   @Test
+  void aVersionWithoutADayOrACostIsRejectedUntilItIsCorrected() throws IOException {
+    snapshot("U-1,org/B,2026-01-05,3");
+    snapshot("U-1,org/B,2026-01-05,", "U-2,A,,6");
+    snapshot("U-1,org/B,2026-01-05,4", "U-2,A,2026-01-06,6");
+    run.jdbc.queryForList("SELECT produce_clear_rejects('usage', 'usage', 'corrected')");
+
+    assertThat(select("trim_scale(amount)", "usage_entry"))
+        .containsExactlyInAnyOrder("3", "-3", "4", "6");
+    assertThat(run.reconcile()).as(run::output).isZero();
+  }
+
+  @Test
   void wholeCentsAreChargedAndTheRestOrACreditIsCarried() throws IOException {
     assertThat(run.twinbox("check", "--strict", project.toString())).as(run::output).isZero();
     snapshot("U-1,A,2026-01-05,10.004999", "U-2,B,2026-01-05,0.499999");
@@ -146,7 +162,7 @@ class MoneyRecipesTest {
 
     run.jdbc.update("DELETE FROM charge WHERE total = 3");
     assertThat(run.reconcile()).isOne();
-    assertThat(run.output()).contains("Different: cents, 1 of 2 groups");
+    assertThat(run.output()).contains("Different: cents, 1 of 3 groups");
   }
 
   @Test

@@ -79,6 +79,15 @@ class SampleRowsTest {
   }
 
   @Test
+  void aRowThatWasLoadedBeforeTheStartButBelongsToALaterDayIsNotOverlooked() throws IOException {
+    assertThat(run.save(CSV, rows + "U-6,created,9,2026-01-01,2025-12-31 23:00:00", HAS_RUN))
+        .contains("1 new, such as U-6", "backfill --from=2025-12-31T00:00:00Z");
+
+    assertThat(run.reconcile()).as(run::output).isOne();
+    assertThat(run.output()).contains("Different: usage, 1 of 5 groups");
+  }
+
+  @Test
   void theOldRowsStayUntilAllFilesCanBeReadTogether() throws IOException {
     String schema = "topics/usage/shop.usage.schema.json";
     String columns = Files.readString(project.resolve(schema));

@@ -184,8 +184,8 @@ class LimitsTest extends DeployedTest {
     SharedLogin login = new SharedLogin(user);
     ReentrantLock turn = (ReentrantLock) ReflectionTestUtils.getField(login, "turn");
 
-    turn.lock();
     CompletableFuture<Authentication> right;
+    turn.lock();
     try {
       right =
           CompletableFuture.supplyAsync(

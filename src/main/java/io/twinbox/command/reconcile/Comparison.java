@@ -3,6 +3,7 @@ package io.twinbox.command.reconcile;
 import io.twinbox.command.reconcile.Columns.Column;
 import io.twinbox.database.SqlResources;
 import io.twinbox.produce.Progress;
+import io.twinbox.produce.StartDate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -66,7 +67,13 @@ public final class Comparison {
     int currency = columns.groups().indexOf(CURRENCY);
     jdbc.query(
         SqlResources.read("sql/reconcile/compare-amounts.sql"),
-        settled.facts().addValue("pair", pair.name()).addValue(CURRENCY, currency + 1),
+        settled
+            .facts()
+            .addValue(
+                "has_start_date",
+                StartDate.excludesDaysBefore(pair.expected(), settled.time("origin")))
+            .addValue("pair", pair.name())
+            .addValue(CURRENCY, currency + 1),
         (RowCallbackHandler)
             row -> {
               totals.add(amount(row, currency < 0 ? List.of() : List.of(CURRENCY)));

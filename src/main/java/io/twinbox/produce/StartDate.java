@@ -1,0 +1,29 @@
+package io.twinbox.produce;
+
+import io.twinbox.files.SqlText;
+import io.twinbox.files.TopicFile;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.regex.Pattern;
+
+/** The fixed day from which a BigQuery statement selects rows, as in used_on >= '2026-01-01'. */
+public final class StartDate {
+  private static final Pattern CONDITION =
+      Pattern.compile("(?i)>=\\s*(?:DATE\\s*)?['\"](\\d{4}-\\d\\d-\\d\\d)['\"]");
+
+  private StartDate() {}
+
+  /**
+   * Whether the statement itself leaves out the days before this time. Each of its rows is then
+   * owed, even one that was loaded earlier, such as a prepayment.
+   */
+  public static boolean excludesDaysBefore(Path statement, Instant start) {
+    return CONDITION
+        .matcher(new SqlText(TopicFile.read(statement), SqlText.Dialect.BIGQUERY).uncommented())
+        .results()
+        .map(day -> day.group(1) + "T00:00:00Z")
+        .min(String::compareTo)
+        .filter(day -> day.compareTo(start.toString()) >= 0)
+        .isPresent();
+  }
+}
