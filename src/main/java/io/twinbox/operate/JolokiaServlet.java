@@ -79,7 +79,7 @@ final class JolokiaServlet extends AgentServlet {
       refuse(
           response,
           413,
-          "The request has more than 10 MB, 100,000 JSON tokens or 1,000 levels of nesting.");
+          "The request has more than 10 MB, 100,000 JSON tokens or 1,000 levels of nesting, or a very long number or name.");
     } catch (JsonProcessingException e) {
       refuse(response, 400, "The request is not valid JSON.");
     } catch (RequestMemory.BusyException e) {

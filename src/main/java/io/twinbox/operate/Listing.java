@@ -51,7 +51,7 @@ public record Listing(long maxRows, long maxCharacters) {
         throw new IllegalArgumentException(
             String.format(
                 Locale.ROOT,
-                "The result has more than %,d rows or %,d characters. Ask for fewer rows, or run the command twinbox, which can list 10,000 rows for each 100 MB of its heap.",
+                "The result has more than %,d rows or %,d characters. Ask for fewer rows. The command twinbox lists 10,000 rows for each 100 MB of its heap, which JAVA_TOOL_OPTIONS=-Xmx2g sets to 2 GB.",
                 maxRows,
                 maxCharacters));
       }

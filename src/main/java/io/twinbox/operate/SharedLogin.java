@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.security.autoconfigure.SecurityProperties;
 import org.springframework.security.authentication.AuthenticationProvider;
+import org.springframework.security.authentication.AuthenticationServiceException;
 import org.springframework.security.authentication.BadCredentialsException;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.Authentication;
@@ -41,7 +42,7 @@ final class SharedLogin implements AuthenticationProvider {
   @Override
   public Authentication authenticate(Authentication login) {
     if (turn.getQueueLength() >= MAX_WAITING) {
-      throw new BadCredentialsException("Too many logins are waiting");
+      throw new AuthenticationServiceException("Too many logins are waiting");
     }
     turn.lock();
     try {

@@ -3,11 +3,14 @@ package io.twinbox.command.cli;
 import com.google.common.primitives.Ints;
 import java.io.PrintWriter;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 public final class Lines {
 
   public static final int WIDTH =
       Math.max(60, Objects.requireNonNullElse(Ints.tryParse("" + System.getenv("COLUMNS")), 120));
+
+  private static final Pattern BLANKS = Pattern.compile("[\\s\\p{Cc}]+");
 
   private Lines() {}
 
@@ -28,6 +31,6 @@ public final class Lines {
 
   /** Turns line breaks and control characters into spaces, so data cannot control the terminal. */
   public static String oneLine(Object value) {
-    return Objects.toString(value, "").replaceAll("[\\s\\p{Cc}]+", " ");
+    return BLANKS.matcher(Objects.toString(value, "")).replaceAll(" ");
   }
 }
