@@ -181,7 +181,7 @@ public final class CostBenchmark {
               return result.rows().size() + " rows";
             }
             arguments.put("dry run", new ObjectMapper().writeValueAsString(result.repair()));
-            return result.repair().count() + " changed";
+            return result.repair().ids().size() + " changed";
           });
     }
   }
@@ -239,7 +239,7 @@ public final class CostBenchmark {
   private static boolean isSession(ProcessHandle process) {
     try {
       String title = Files.readString(Path.of("/proc/" + process.pid(), "cmdline"));
-      return title.isEmpty() || title.contains(" cost ");
+      return title.isEmpty() || title.contains(" twinbox ");
     } catch (IOException e) {
       return false;
     }
@@ -252,10 +252,10 @@ public final class CostBenchmark {
       variables.put(variable.group(1), variable.group(2));
     }
     String url = variables.get("SPRING_DATASOURCE_URL").replaceFirst("postgres$", "");
-    variables.put("SPRING_DATASOURCE_URL", url + "cost");
+    variables.put("SPRING_DATASOURCE_URL", url + "twinbox");
     variables.put("PGPASSWORD", "postgres");
     server = connect(url + "postgres");
-    jdbc = connect(url + "cost");
+    jdbc = connect(url + "twinbox");
     server.execute("ALTER SYSTEM SET autovacuum = off");
     server.execute("ALTER SYSTEM SET statement_timeout = '60s'");
     server.execute("SELECT pg_reload_conf()");
@@ -276,7 +276,7 @@ public final class CostBenchmark {
     original
         .queryForList("TABLE cost_list")
         .forEach(list -> lists.put((String) list.get("name"), (String) list.get("value")));
-    lists.put("psql", url.replace("jdbc:postgresql://", "postgresql://postgres@") + "cost");
+    lists.put("psql", url.replace("jdbc:postgresql://", "postgresql://postgres@") + "twinbox");
     Files.writeString(project.resolve("export.csv"), lists.get("export"));
   }
 
@@ -288,8 +288,8 @@ public final class CostBenchmark {
   private void freshCopy(String preparation) {
     String next = "SELECT CAST(pg_current_snapshot() AS text)";
     if (!server.queryForObject(next, String.class).equals(copiedAt)) {
-      server.execute("DROP DATABASE IF EXISTS cost");
-      server.execute("CREATE DATABASE cost TEMPLATE original STRATEGY file_copy");
+      server.execute("DROP DATABASE IF EXISTS twinbox");
+      server.execute("CREATE DATABASE twinbox TEMPLATE original STRATEGY file_copy");
       copiedAt = server.queryForObject(next, String.class);
     }
     if (preparation != null) {

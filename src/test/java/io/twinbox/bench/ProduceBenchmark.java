@@ -48,7 +48,9 @@ public final class ProduceBenchmark extends TwinboxTest {
       benchmark.compare("Without ordering keys");
       String query = Files.readString(benchmark.topicDir.resolve("query.sql"));
       benchmark.topicFile(
-          "query.sql", query.replace("SELECT", "SELECT invoice.invoice_id AS ordering_key,"));
+          "query.sql",
+          query.replace("SELECT", "SELECT invoice.invoice_id AS ordering_key,")
+              + "ORDER BY invoice.updated_at, event_key");
       benchmark.compare("With ordering keys");
     }
     benchmark.stopEverything();
