@@ -11,6 +11,7 @@ import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.ConfigurationPropertiesScan;
+import org.springframework.boot.micrometer.metrics.autoconfigure.logging.logback.LogbackMetricsAutoConfiguration;
 import org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
@@ -22,7 +23,10 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * -jar twinbox.jar status}) it does that instead and starts nothing.
  */
 // The login reads the settings of OAuth 2 itself, so that no start depends on the issuer.
-@SpringBootApplication(exclude = OAuth2ClientAutoConfiguration.class)
+// Logback's metrics add a filter for each folder, which slows down even the log statements that are
+// turned off.
+@SpringBootApplication(
+    exclude = {OAuth2ClientAutoConfiguration.class, LogbackMetricsAutoConfiguration.class})
 @ConfigurationPropertiesScan
 public class TwinboxApplication {
 

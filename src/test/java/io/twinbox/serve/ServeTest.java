@@ -84,6 +84,7 @@ class ServeTest {
     assertThat(metrics)
         .containsOnlyOnce("# TYPE twinbox_pubsub_up ")
         .containsOnlyOnce("\njvm_threads_live_threads")
+        .doesNotContain("logback_events")
         .containsPattern("twinbox_call_seconds_count\\{.*stock/mail.*topic=\"stock\"} 1");
     assertThat(metrics.lines().filter(line -> line.startsWith("twinbox_pubsub_up"))).hasSize(5);
   }
