@@ -164,9 +164,9 @@ BEGIN
     END IF;
   END IF;
   FOR one IN
-    SELECT DISTINCT ON (m.id) m.id, m.consumer, key, is_in_doubt, response
+    SELECT DISTINCT ON (id) id, m.consumer, key, is_in_doubt, response
     FROM unnest(ids, responses) AS given (id, response)
-    CROSS JOIN LATERAL (SELECT * FROM inbox_call WHERE id = given.id OFFSET 0) AS m
+    JOIN inbox_call AS m USING (id)
     LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c ON true
     WHERE allows && ARRAY[change, split_part(change, ':', 1)]
       -- The repair 'share' saves one response for many calls. It requires repeat-call=0s, as other calls, such as payments, need their own

@@ -372,6 +372,8 @@ AS $$
     FROM (SELECT topic, array_agg(id) AS ids, array_agg(source) AS sources, array_agg(event_key) AS keys
           FROM (SELECT *, row_number() OVER (PARTITION BY topic) / 1000 AS batch FROM found WHERE event = outbox_event_id(topic, source, event_key)) AS each
           WHERE coalesce(CAST(nullif(current_setting('twinbox.any_source', true), '') AS boolean), its_source = '')
+             -- Commands always try these sources.
+             OR source = 'service' OR source = its_source AND topic = its_topic
           GROUP BY topic, batch) AS batch,
          twinbox_plain_keys(topic, its_consumer, batch.ids, sources, batch.keys)
   ),

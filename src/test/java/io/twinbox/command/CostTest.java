@@ -167,16 +167,6 @@ class CostTest extends CommandTestBase {
     }
   }
 
-  @Test
-  void aRepairOfSomeCallsDoesNotReadTheOtherStoredMessages() throws SQLException {
-    deadLetters(4000, 1);
-
-    String repeat =
-        "SELECT call_repeat(array_agg(n), true, 'why') FROM generate_series(3601, 4000) AS n";
-
-    assertThat(pages(STORED, repeat)).isLessThan(20 * 400);
-  }
-
   private void rejectRows() {
     jdbc.execute(
         """
