@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,13 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.security.autoconfigure.SecurityProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpHeaders;
-import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
-import org.springframework.security.core.Authentication;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** Requests that could fill the heap, and guessed passwords. */
@@ -38,6 +36,8 @@ class LimitsTest extends DeployedTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String VERSION = "{\"type\": \"version\"}";
+
+  private static SharedLogin login;
 
   @Override
   ConfigurableApplicationContext startAs(String routeSet, String... settings) {
@@ -64,7 +64,9 @@ class LimitsTest extends DeployedTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return super.startAs(routeSet, settings);
+    ConfigurableApplicationContext started = super.startAs(routeSet, settings);
+    login = started.getBeanProvider(SharedLogin.class).getIfAvailable();
+    return started;
   }
 
   @ParameterizedTest
@@ -178,25 +180,23 @@ class LimitsTest extends DeployedTest {
   }
 
   @Test
-  void noPasswordIsCheckedWhileAnotherLoginHasItsTurn() throws Exception {
-    SecurityProperties.User user = new SecurityProperties.User();
-    user.setPassword(PASSWORD);
-    SharedLogin login = new SharedLogin(user);
+  void loginsWaitForTheirTurnAndTooManyAreNotTakenForWrongOnes() throws Exception {
     ReentrantLock turn = (ReentrantLock) ReflectionTestUtils.getField(login, "turn");
+    HttpRequest right = request(PASSWORD).POST(BodyPublishers.ofString(VERSION)).build();
+    List<CompletableFuture<HttpResponse<String>>> waiting = new ArrayList<>();
 
-    CompletableFuture<Authentication> right;
     turn.lock();
     try {
-      right =
-          CompletableFuture.supplyAsync(
-              () ->
-                  login.authenticate(
-                      UsernamePasswordAuthenticationToken.unauthenticated("user", PASSWORD)));
-      eventually().until(turn::hasQueuedThreads);
+      for (int i = 0; i < 64; i++) {
+        waiting.add(HTTP.sendAsync(right, HttpResponse.BodyHandlers.ofString()));
+      }
+      eventually().until(() -> turn.getQueueLength() == 64);
+      assertThat(HTTP.send(right, HttpResponse.BodyHandlers.ofString()).statusCode())
+          .isEqualTo(503);
     } finally {
       turn.unlock();
     }
-    assertThat(right.get().isAuthenticated()).isTrue();
+    assertThat(waiting).allMatch(response -> response.join().statusCode() == 200);
   }
 
   private JsonNode exec(String bean, String operation, String... arguments) throws Exception {
