@@ -3,6 +3,8 @@ package io.twinbox.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +24,7 @@ public final class WaitsBenchmark {
 
   private static final String READY = "(?m)^Console ";
   private static final String CALL =
-      "- from: {uri: 'direct:call', steps: [to: '{{provider.url}}/emails']}\n";
+      "- from: {uri: 'direct:call', steps: [filter: {constant: true, steps: [to: '{{provider.url}}/emails']}]}\n";
   private static final String CALL_SETTINGS =
       "twinbox.consume.repeat-call=23h\nprovider.url=https://api.example.com\n";
 
@@ -69,7 +71,9 @@ public final class WaitsBenchmark {
     }
     Path topic = project.resolve("topics/orders");
     replace(
-        topic.resolve("topic.properties"), "#(twinbox.produce.from=)", "$12026-01-01T00:00:00Z");
+        topic.resolve("topic.properties"),
+        "#(twinbox.produce.from=)",
+        "$1" + LocalDate.now(ZoneOffset.UTC) + "T00:00:00Z");
     replace(topic.resolve("mail/topic.properties"), "\\z", CALL_SETTINGS);
     Files.writeString(topic.resolve("mail/call.camel.yaml"), CALL);
     new Twinbox(archives.get(1), "check --fix", Map.of()).awaitEnd();
