@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 /** The fixed day from which a BigQuery statement selects rows, as in used_on >= '2026-01-01'. */
 public final class StartDate {
   private static final Pattern CONDITION =
-      Pattern.compile("(?i)>=\\s*(?:DATE\\s*)?['\"](\\d{4}-\\d\\d-\\d\\d)['\"]");
+      Pattern.compile(
+          "(?i)\\b(?:WHERE|AND)[\\s(]+[\\w.`()]+\\s*>=\\s*(?:DATE\\s*)?['\"](\\d{4}-\\d\\d-\\d\\d)['\"]");
 
   private StartDate() {}
 
