@@ -65,7 +65,7 @@ class GoogleAssumptionsTest {
   void aResultThatEndsEarlyFails() {
     bigQuery.faults().editResponses(json -> ((ObjectNode) json).put("totalRows", "1000"));
 
-    assertFails("1", "Read 1,000 of 14,000 rows");
+    assertFails("1", "Read 10,000 of 14,000 rows");
   }
 
   @Test

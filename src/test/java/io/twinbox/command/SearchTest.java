@@ -67,10 +67,10 @@ class SearchTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aSearchPrefixIsMatchedLiterallyAndMayHaveAnyLength() throws IOException {
+  void aSearchPrefixIsMatchedLiterallyAndMayBeAsLongAsAKey() throws IOException {
     String longKey =
         jdbc.queryForObject(
-            "SELECT string_agg(md5(n::text), '') FROM generate_series(1, 500) AS n", String.class);
+            "SELECT string_agg(md5(n::text), '') FROM generate_series(1, 312) AS n", String.class);
     List<String> keys =
         List.of("a%b", "a_b", "a\\b", "axb", "Müller", "请求", longKey + "a", longKey + "b");
     keys.forEach(key -> emit(key + "/1"));

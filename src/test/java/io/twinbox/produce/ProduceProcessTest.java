@@ -96,6 +96,7 @@ class ProduceProcessTest {
   @Tag("slow")
   void aPauseEndsARunAndNoRowIsSkipped() throws Exception {
     addRows(0, 2_000, "");
+    bigQuery.faults().pageRows(1_000);
     bigQuery.faults().rowsPerSecond(1);
     try (TwinboxProcess process = produce()) {
       Patience.whileAProcessStarts().until(() -> count("pubsub_outbox") > 0);
@@ -135,6 +136,7 @@ class ProduceProcessTest {
   void aRunThatIsKilledAndRepeatedQueuesEachEventOnce() {
     addRows(0, 2_000, "");
     // After its first page, the run waits for the quota.
+    bigQuery.faults().pageRows(1_000);
     bigQuery.faults().rowsPerSecond(1);
     try (TwinboxProcess process = produce()) {
       Patience.whileAProcessStarts().until(() -> count("pubsub_outbox") > 0);
