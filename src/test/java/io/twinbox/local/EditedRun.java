@@ -49,12 +49,27 @@ final class EditedRun implements AutoCloseable {
 
   /** Saves a file by renaming a temporary one, and returns what the run prints about it. */
   String save(String name, String text, String awaited) throws IOException {
+    write(name, text);
+    awaitAtRest(awaited);
+    return output();
+  }
+
+  /** Saves a file, and returns as soon as the run has read it, before it can report anything. */
+  void saveQuickly(String name, String text) throws IOException {
+    write(name, text);
+    Patience.eventually()
+        .untilAsserted(
+            () -> {
+              run.follow(edits);
+              assertThat(output()).contains("BigQuery now has");
+            });
+  }
+
+  private void write(String name, String text) throws IOException {
     output.getBuffer().setLength(0);
     Path temporary = Files.writeString(project.resolve(name + ".tmp"), text);
     Files.setLastModifiedTime(temporary, FileTime.fromMillis(++saves * 1_000));
     Files.move(temporary, project.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-    awaitAtRest(awaited);
-    return output();
   }
 
   void awaitAtRest(String awaited) {

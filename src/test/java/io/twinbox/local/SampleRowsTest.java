@@ -2,6 +2,7 @@ package io.twinbox.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.Tutorial;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,6 +86,17 @@ class SampleRowsTest {
 
     assertThat(run.reconcile()).as(run::output).isOne();
     assertThat(run.output()).contains("Different: usage, 1 of 5 groups");
+  }
+
+  @Test
+  void theEventsOfTwoSavesInQuickSuccessionAreCountedTogether() throws IOException {
+    String first = rows + "U-6,created,3,2026-02-02,2026-02-02 08:00:00\n";
+    run.saveQuickly(CSV, first);
+    Patience.eventually().until(() -> ledger().contains("U-6"));
+    run.saveQuickly(CSV, first + "U-7,created,4,2026-02-02,2026-02-02 09:00:00");
+    run.awaitAtRest(HAS_RUN);
+
+    assertThat(run.output()).contains("2 emitted");
   }
 
   @Test
