@@ -36,9 +36,7 @@ final class SampleRows {
   private final Map<String, String> arguments;
   private final PrintWriter out;
 
-  /**
-   * The queries that have not run since the last save, with the first save that was not reported.
-   */
+  /** The queries whose next run is yet to be reported, each with the time from which to count. */
   private final Map<Path, Timestamp> unreported = new LinkedHashMap<>();
 
   private Timestamp savedAt;
