@@ -1,18 +1,23 @@
 package io.twinbox.files;
 
+import com.google.common.io.CharStreams;
 import com.google.common.primitives.Bytes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CoderResult;
+import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
  * Reads a project's files as UTF-8, whatever the locale. Files in other encodings are rejected,
@@ -20,9 +25,10 @@ import java.util.regex.Pattern;
  */
 public final class TopicFile {
 
+  public static final char INVALID = '\0';
+
   private static final int MAX_MEGABYTES = 100;
   private static final String REMEDY = "Save the file as UTF-8.";
-  private static final char BYTE_ORDER_MARK = '\uFEFF';
   private static final Pattern LONE_CARRIAGE_RETURN = Pattern.compile("\r(?!\n)");
 
   private TopicFile() {}
@@ -51,7 +57,11 @@ public final class TopicFile {
   }
 
   public static String read(String file, InputStream in) throws IOException {
-    return decode(file, bytes(file, in));
+    byte[] content = bytes(file, in);
+    if (Bytes.contains(content, (byte) 0)) {
+      throw new StartupException(file, 1, "this file is saved as UTF-16", REMEDY);
+    }
+    return decode(file, content);
   }
 
   public static byte[] bytes(String file, InputStream in) throws IOException {
@@ -72,27 +82,35 @@ public final class TopicFile {
     }
   }
 
-  private static String decode(String file, byte[] content) {
-    if (Bytes.contains(content, (byte) 0)) {
-      throw new StartupException(file, 1, "this file is saved as UTF-16", REMEDY);
-    }
-    ByteBuffer bytes = ByteBuffer.wrap(content);
-    CharBuffer text = CharBuffer.allocate(content.length);
-    CoderResult result = StandardCharsets.UTF_8.newDecoder().decode(bytes, text, true);
-    text.flip();
-    if (result.isError()) {
+  /** Like {@link #read}, but also accepts UTF-16, for a file that only Twinbox itself reads. */
+  public static String decode(String file, byte[] content) throws IOException {
+    String text = CharStreams.toString(reader(new ByteArrayInputStream(content)));
+    int invalid = text.indexOf(INVALID);
+    if (invalid >= 0) {
       throw new StartupException(
           file,
-          Finding.line(text, text.length()),
-          "the byte %02X in this line is not UTF-8; the file may be saved as Windows-1252"
-              .formatted(bytes.get()),
+          Finding.line(text, invalid),
+          "this line is not UTF-8; the file may be saved as Windows-1252",
           REMEDY);
     }
-    return LONE_CARRIAGE_RETURN
-        .matcher(
-            !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK
-                ? text.subSequence(1, text.length())
-                : text)
-        .replaceAll("\n");
+    return LONE_CARRIAGE_RETURN.matcher(text).replaceAll("\n");
+  }
+
+  /**
+   * Decodes UTF-8, or the UTF-16 that a byte order mark announces. An invalid byte becomes {@link
+   * #INVALID} instead of an exception, so that the caller can say in which line it is.
+   */
+  public static Reader reader(InputStream bytes) throws IOException {
+    BOMInputStream in =
+        BOMInputStream.builder()
+            .setInputStream(bytes)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get();
+    return new InputStreamReader(
+        in,
+        Charset.forName(in.hasBOM() ? in.getBOMCharsetName() : "UTF-8")
+            .newDecoder()
+            .onMalformedInput(CodingErrorAction.REPLACE)
+            .replaceWith(String.valueOf(INVALID)));
   }
 }

@@ -473,7 +473,7 @@ class CommandsTest extends CommandTestBase {
 
     assertThat(run("status")).isZero();
     assertThat(run("rename")).isEqualTo(2);
-    assertThat(err.toString()).contains("rename.operation.sql:1: the byte FC in this line");
+    assertThat(err.toString()).contains("rename.operation.sql:1: this line is not UTF-8");
 
     topicFile("topic.properties", "topic.name=orders\nTOPIC_NAME=sales\n");
     assertThat(run("outbox-replay", "--reason=why")).isEqualTo(1);

@@ -105,7 +105,7 @@ class TopicPropertiesTest {
   void aNonUtf8FileOrAnInvalidUnicodeEscapeIsReported() throws IOException {
     Files.writeString(
         topicDir.resolve("topic.properties"), "a=b\nshop=Müller", StandardCharsets.ISO_8859_1);
-    assertThat(findings(load(Map.of()))).startsWith("topic.properties:2: the byte FC in this line");
+    assertThat(findings(load(Map.of()))).startsWith("topic.properties:2: this line is not UTF-8");
     assertThat(check("a=C:\\users"))
         .isEqualTo(
             "topic.properties:1: `\\u` in the value of a needs four digits. Write `\\\\` for a"

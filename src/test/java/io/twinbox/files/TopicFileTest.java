@@ -39,7 +39,7 @@ class TopicFileTest {
         .isInstanceOf(StartupException.class)
         .hasMessage(
             folder
-                + "/query.sql:2: the byte F6 in this line is not UTF-8; the file may be saved as Windows-1252. Save the file as UTF-8.");
+                + "/query.sql:2: this line is not UTF-8; the file may be saved as Windows-1252. Save the file as UTF-8.");
   }
 
   @ParameterizedTest

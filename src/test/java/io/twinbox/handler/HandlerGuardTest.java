@@ -266,7 +266,7 @@ class HandlerGuardTest {
         .contains(
             "handle.camel.yaml:4: ",
             "a.metric.sql:1: this file is saved as UTF-16",
-            "query.sql:1: the byte E4");
+            "query.sql:1: this line is not UTF-8");
   }
 
   @Test

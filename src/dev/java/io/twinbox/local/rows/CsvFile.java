@@ -1,12 +1,9 @@
 package io.twinbox.local.rows;
 
 import static io.twinbox.local.bigquery.LocalBigQuery.JSON;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Utf8;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -21,7 +18,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,11 +76,9 @@ final class CsvFile {
 
   private static String read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = TopicFile.bytes(file.toString(), in);
-      boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[1] & 0xFE) == 0xFE;
-      Charset charset =
-          isUtf16 ? UTF_16 : Utf8.isWellFormed(bytes) ? UTF_8 : Charset.forName("windows-1252");
-      return new String(bytes, charset).replace("\uFEFF", "");
+      // Files that were concatenated have further byte order marks.
+      return TopicFile.decode(file.toString(), TopicFile.bytes(file.toString(), in))
+          .replace("\uFEFF", "");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

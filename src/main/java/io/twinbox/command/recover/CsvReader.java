@@ -1,15 +1,10 @@
 package io.twinbox.command.recover;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedInputStream;
+import io.twinbox.files.TopicFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.charset.CodingErrorAction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,19 +40,7 @@ final class CsvReader {
   private int next;
 
   CsvReader(InputStream file) throws IOException {
-    InputStream bytes = new BufferedInputStream(file);
-    bytes.mark(1);
-    boolean isUtf16 = bytes.read() >= 0xFE;
-    bytes.reset();
-    // Decode invalid bytes as NUL and report them later: the decoder's error has no line number.
-    text =
-        new BufferedReader(
-            new InputStreamReader(
-                bytes,
-                (isUtf16 ? UTF_16 : UTF_8)
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPLACE)
-                    .replaceWith("\0")));
+    text = new BufferedReader(TopicFile.reader(file));
     next = text.read();
     forgetSeparator();
   }
@@ -166,7 +149,7 @@ final class CsvReader {
   }
 
   private char take() throws IOException {
-    if (next == 0) {
+    if (next == TopicFile.INVALID) {
       throw error(line, "is not text in UTF-8. Save the file as \"CSV UTF-8\"");
     }
     if (++rowLength > MAX_ROW_LENGTH) {

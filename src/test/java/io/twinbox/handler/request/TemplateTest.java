@@ -205,7 +205,7 @@ class TemplateTest extends CallRouteFixture {
           """
           setBody: {simple: 'FILE'}       | <p>;${bodi[name]}</p>  | mail.html:2: Unknown function: bodi[name]
           log: 'FILE'                     | <p>;${body[name}</p>   | mail.html:1: a square bracket is missing
-          setBody: {constant: 'FILE'}     | <p>;Müller</p>         | mail.html:2: the byte FC in this line is not UTF-8
+          setBody: {constant: 'FILE'}     | <p>;Müller</p>         | mail.html:2: this line is not UTF-8
           setBody: {simple: 'FILE'}       | <p>{{missing}}</p>     | mail.html:1: {{missing}} is not a setting
           setBody: {simple: 'FILE'}       | Dear ${body[name]}     | mail.html:1: the first tag is not one of HTML's
           to: 'language:simple:FILE.bak'  | <p>                    | mail.html.bak does not exist

@@ -93,12 +93,19 @@ class CsvFileTest {
         lines.add(any(random, "", csv.format("", "", "", "")));
         expected.add("%s %s %s".formatted(id, amount.stripTrailingZeros().toPlainString(), at));
       }
-      Charset charset = any(random, UTF_8, UTF_16LE, Charset.forName("windows-1252"));
+      Charset charset = any(random, UTF_8, UTF_16LE);
       boolean hasMark = charset.equals(UTF_16LE) || charset.equals(UTF_8) && random.nextBoolean();
       String text = (hasMark ? "\uFEFF" : "") + String.join(any(random, "\n", "\r\n", "\r"), lines);
 
       assertThat(read(text.getBytes(charset))).as("seed %d", seed).isEqualTo(expected);
     }
+  }
+
+  @Test
+  void aFileInALegacyEncodingIsRefusedRatherThanGarbled() {
+    byte[] polish = "order_id,at\nŁódź,2026-01-01".getBytes(Charset.forName("windows-1250"));
+
+    assertThatThrownBy(() -> read(polish)).hasMessageContaining(":2: this line is not UTF-8");
   }
 
   @ParameterizedTest
