@@ -135,7 +135,10 @@ public final class TwinboxDev implements LocalBackends {
     inBackground(LocalBigQuery::loadEngine);
   }
 
-  /** Ignores a failure, because the command then repeats the work, and reports it in its place. */
+  /**
+   * Starts work early that the command will need. A failure is ignored: the command does the same
+   * work again when it needs the result, and reports the error then.
+   */
   private void inBackground(Runnable work) {
     background.add(
         CompletableFuture.runAsync(work, task -> new Thread(task, "prepare").start())

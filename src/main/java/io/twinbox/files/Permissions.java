@@ -16,7 +16,10 @@ public final class Permissions {
 
   private Permissions() {}
 
-  /** Finds a folder above, at or below this one that hides the project's files. */
+  /**
+   * Finds a folder above, at or below this one that the user may not open. Java reports the files
+   * in such a folder as missing, so the project would seem to be empty or incomplete.
+   */
   public static Optional<Finding> denied(Path root) {
     Stream<Path> above =
         Stream.iterate(Folders.absolute(root), Objects::nonNull, Path::getParent)

@@ -91,7 +91,10 @@ record AddedStep(String route, List<String> names) implements WatchedStep.Watche
     };
   }
 
-  /** Names the step that keeps a batch from being published, as no stored message would. */
+  /**
+   * Puts the failed step into the error. Unlike a handler, publish has no dead letter that names
+   * it.
+   */
   static Runnable explainInPublish(Exchange exchange) {
     return () -> {
       if (exchange.isFailed()) {

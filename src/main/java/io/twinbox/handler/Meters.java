@@ -19,7 +19,10 @@ final class Meters extends MicrometerComponent {
   static final String HEADERS =
       "CamelMetrics(CounterIncrement|CounterDecrement|HistogramValue|TimerAction)";
 
-  /** Turns a tag into a text, which is empty if the value is null. Camel would throw. */
+  /**
+   * Camel fails the message if a tag's expression is null. Appending this empty string makes the
+   * expression a concatenation, in which null is an empty text.
+   */
   private static final String AS_TEXT = "${empty(string)}";
 
   @Override

@@ -21,7 +21,10 @@ import org.springframework.core.env.Environment;
  */
 class JmxMetrics implements InitializingBean, DisposableBean {
 
-  /** The labels that can repeat an MBean's name, which its attributes leave out. */
+  /**
+   * An attribute's name is built from a metric's labels. These labels are left out if they only
+   * repeat the topic or consumer after which the MBean is named.
+   */
   private static final Set<String> NAMES = Set.of("topic", "consumer", "name");
 
   private final SqlMetrics metrics;

@@ -19,7 +19,9 @@ public final class ListedKeys {
   private static final String MAY_LOOK_UP =
       "SELECT has_function_privilege(to_regproc('twinbox_spell_keys'), 'EXECUTE') IS TRUE";
 
-  /** Matches what a table does not print as it is. */
+  /**
+   * Matches invisible characters and extra spaces, which a key loses if it is copied from a table.
+   */
   private static final Pattern CHANGED_BY_COPYING =
       Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]| {2}|^ | $");
 

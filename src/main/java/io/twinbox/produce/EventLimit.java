@@ -27,7 +27,10 @@ public class EventLimit {
 
   public static final String SETTING = "twinbox.produce.max-events";
 
-  /** Comes before every advice to raise the limit, because old rows look correct in a preview. */
+  /**
+   * Comes before every advice to raise the limit. After a reload, rows that were billed long ago
+   * can be new events, and a preview cannot tell them from correct ones.
+   */
   public static final String RELOAD_WARNING =
       "If a source table was reloaded, these events may bill old rows again (docs/query.md#reloaded-tables).";
 

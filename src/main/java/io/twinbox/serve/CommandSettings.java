@@ -53,7 +53,10 @@ public final class CommandSettings {
     return new SystemEnvironmentPropertySource(OwnVariables.SOURCE, own);
   }
 
-  /** Resolves settings as a command would, if it also had the variables in {@code unlessSet}. */
+  /**
+   * Returns the values that a command would see for these settings. {@code unlessSet} holds
+   * defaults for environment variables, which the real variables override.
+   */
   public static List<String> values(
       List<String> names, Environment settings, Map<String, String> unlessSet) {
     Map<String, Object> variables = new HashMap<>(unlessSet);
