@@ -27,3 +27,23 @@ BEGIN
   END LOOP;
 END
 $$;
+
+-- Names the indexes that migrations leave out on a large outbox, where building them would block the applications that emit events.
+DO $$
+DECLARE
+  definition text;
+BEGIN
+  FOR definition IN
+    SELECT format('%s ON %s %s', name, indexed_table, columns)
+    FROM (VALUES
+      ('pubsub_outbox_by_topic', 'pubsub_outbox', '(topic_name, created_at)'),
+      ('pubsub_outbox_by_ordering_key', 'pubsub_outbox', '(ordering_key) WHERE ordering_key IS NOT NULL'),
+      ('pubsub_outbox_by_event_key', 'pubsub_outbox', '(left(event_key, 100) COLLATE "C") WHERE event_key IS NOT NULL'),
+      ('pubsub_outbox_scheduled_by_event_key', 'pubsub_outbox_scheduled', '(left(event_key, 100) COLLATE "C") WHERE event_key IS NOT NULL')
+    ) AS wanted (name, indexed_table, columns)
+    WHERE to_regclass(name) IS NULL
+  LOOP
+    RAISE WARNING 'Retention, listings or search are slow until the tables'' owner runs: CREATE INDEX CONCURRENTLY %;', definition;
+  END LOOP;
+END
+$$;

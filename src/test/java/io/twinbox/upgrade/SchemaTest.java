@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.testing.TwinboxTest;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.MigrationInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 class SchemaTest extends TwinboxTest {
@@ -110,6 +115,25 @@ class SchemaTest extends TwinboxTest {
     put("x");
     assertThat(jdbc.queryForList("SELECT seq FROM pubsub_outbox ORDER BY seq", Long.class))
         .containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void theMigrationJobPrintsTheStatementsForTheIndexesThatALargeOutboxLacks(CapturedOutput log) {
+    String indexes = "SELECT indexdef FROM pg_indexes WHERE schemaname = 'public' ORDER BY 1";
+    List<String> complete = jdbc.queryForList(indexes, String.class);
+    jdbc.execute(
+        """
+        DROP INDEX pubsub_outbox_by_topic, pubsub_outbox_by_ordering_key, pubsub_outbox_by_event_key,
+          pubsub_outbox_scheduled_by_event_key""");
+
+    start("", "twinbox.migrations=only");
+    Pattern.compile("CREATE INDEX CONCURRENTLY .*;")
+        .matcher(log.getAll())
+        .results()
+        .forEach(statement -> jdbc.execute(statement.group()));
+
+    assertThat(jdbc.queryForList(indexes, String.class)).isEqualTo(complete);
   }
 
   @Test
