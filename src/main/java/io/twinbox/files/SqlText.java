@@ -4,6 +4,7 @@ import io.twinbox.errors.Finding;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Recognises the comments and string literals in SQL by the database's rules, so that a search for
@@ -15,6 +16,16 @@ public final class SqlText {
     POSTGRESQL,
     BIGQUERY
   }
+
+  /** Matches a name in PostgreSQL's {@link #code}, with or without quotes. */
+  public static final String NAME = "(?:[\\w$\\P{ASCII}]+|\"[^\"]*\")";
+
+  /** Matches the words that callers search for, which mean nothing inside a quoted name. */
+  private static final Pattern KEYWORD =
+      Pattern.compile(
+          "(?i)\\b(all|and|any|as|asc|at|begin|between|by|case|conflict|delete|desc|distinct|do|else|end|except|exception"
+              + "|fetch|for|from|group|having|in|insert|intersect|into|is|join|like|limit|lock|merge|not|offset|on|only|or"
+              + "|order|returning|select|set|table|then|to|union|update|using|values|when|where|window|with|zone)\\b");
 
   private static final Set<String> PREFIXES = Set.of("e", "b", "x", "n");
 
@@ -42,7 +53,8 @@ public final class SqlText {
 
   /**
    * Returns the SQL with spaces in place of comments, string literals, and punctuation inside
-   * quoted identifiers. Offsets and line numbers are preserved.
+   * quoted identifiers. A keyword in a quoted identifier is disguised, so "order" becomes "_rder".
+   * Offsets and line numbers are preserved.
    */
   public String code() {
     return code.toString();
@@ -142,6 +154,13 @@ public final class SqlText {
       if (!isWord(sql.charAt(i), false)) {
         blank(code, i, i + 1);
       }
+    }
+    if (!bigQuery) {
+      KEYWORD
+          .matcher(sql)
+          .region(start, end)
+          .results()
+          .forEach(it -> code.setCharAt(it.start(), '_'));
     }
     return end;
   }

@@ -35,7 +35,9 @@ public final class SwallowedErrors {
           "(?is)\\bOTHERS\\b(?!.*\\bRAISE\\b(?!\\s+(DEBUG|LOG|INFO|NOTICE|WARNING)\\b))");
 
   private static final Pattern PASSES_CONFLICTS_ON =
-      Pattern.compile("(?is)\\btransaction_rollback\\b[^;]*\\bTHEN\\s+RAISE\\s*;");
+      Pattern.compile(
+          "(?is)\\bWHEN\\b(?=[^;]*\\b(transaction_rollback|serialization_failure)\\b)"
+              + "(?=[^;]*\\b(transaction_rollback|deadlock_detected)\\b)[^;]*\\bTHEN\\s+RAISE\\s*;");
 
   private record Function(String name, SqlText source) {}
 

@@ -142,11 +142,13 @@ class CheckedUpdatesTest {
           1 | 1 RETURNING n?noop=true'
           0 | 2 RETURNING n?allowNoRows=true', variableReceive: a
           1 | 1', variableReceive: a
+          1 | :#CamelSqlUpdateCount - 1 RETURNING n'
           """)
   void theUpdateCountIsThatOfItsOwnStatement(int count, String rest, @TempDir Path dir) {
     handlers.load(
         dir,
         """
+        - to: sql:SELECT generate_series(1, 5)?noop=true
         - to: sql:INSERT INTO t VALUES (3, 0), (4, 0)
         - to: {uri: 'sql:UPDATE t SET n = NULL WHERE id = %s}
         """

@@ -60,6 +60,8 @@ class SwallowedErrorsTest {
           false | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN RAISE EXCEPTION 'Not moved: %', SQLERRM;
           false | UPDATE t SET n = 1; EXCEPTION WHEN unique_violation THEN NULL;
           false | UPDATE t SET n = 1; EXCEPTION WHEN transaction_rollback THEN RAISE; WHEN OTHERS THEN NULL;
+          false | UPDATE t SET n = 1; EXCEPTION WHEN serialization_failure OR deadlock_detected THEN RAISE; WHEN OTHERS THEN NULL;
+          true  | UPDATE t SET n = 1; EXCEPTION WHEN deadlock_detected THEN RAISE; WHEN OTHERS THEN NULL;
           false | PERFORM CAST('a' AS int); EXCEPTION WHEN OTHERS THEN NULL;
           false | BEGIN EXECUTE 'SELECT 1::int'; EXCEPTION WHEN OTHERS THEN NULL; END; UPDATE t SET n = 1;
           """)

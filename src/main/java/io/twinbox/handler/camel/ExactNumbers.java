@@ -38,19 +38,24 @@ public final class ExactNumbers {
       add(camel, source, Double.class, BigDecimal::doubleValue);
       add(camel, source, BigDecimal.class, Function.identity());
     }
-    keepNulls(camel);
+    watchConversions(camel);
   }
 
-  /** Camel turns null into 0 for a type such as `long`, before it asks any converter. */
-  private static void keepNulls(CamelContext camel) {
+  /**
+   * Sees each conversion first. Camel turns null into 0 for a type such as `long`, before it asks
+   * any converter, and it joins the matches of an XPath.
+   */
+  private static void watchConversions(CamelContext camel) {
     TypeConverterRegistry registry = camel.getTypeConverterRegistry();
-    InvocationHandler keepingNulls =
+    InvocationHandler watcher =
         (proxy, method, arguments) -> {
-          if (method.getDeclaringClass() == TypeConverter.class
-              && arguments != null
-              && arguments[arguments.length - 1] == null
-              && arguments[0] != boolean.class) {
-            arguments[0] = Primitives.wrap((Class<?>) arguments[0]);
+          if (method.getDeclaringClass() == TypeConverter.class && arguments != null) {
+            Class<?> type = (Class<?>) arguments[0];
+            Object value = arguments[arguments.length - 1];
+            XPathValues.requireOne(value, type);
+            if (value == null && type != boolean.class) {
+              arguments[0] = Primitives.wrap(type);
+            }
           }
           try {
             return method.invoke(registry, arguments);
@@ -61,7 +66,7 @@ public final class ExactNumbers {
     Class<?>[] roles = {TypeConverterRegistry.class, TypeConverter.class};
     camel.setTypeConverterRegistry(
         (TypeConverterRegistry)
-            Proxy.newProxyInstance(ExactNumbers.class.getClassLoader(), roles, keepingNulls));
+            Proxy.newProxyInstance(ExactNumbers.class.getClassLoader(), roles, watcher));
   }
 
   private static <T> void add(

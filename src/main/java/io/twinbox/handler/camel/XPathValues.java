@@ -1,11 +1,14 @@
 package io.twinbox.handler.camel;
 
+import com.google.common.primitives.Primitives;
 import io.twinbox.handler.template.Texts;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.RuntimeCamelException;
 import org.apache.camel.model.language.XPathExpression;
+import org.w3c.dom.Element;
+import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 
 /** Makes an XPath without a match null. Camel would return an empty text or list. */
@@ -25,6 +28,10 @@ public final class XPathValues {
         xpath,
         exchange -> {
           Object value = xpath.evaluate(exchange, Object.class);
+          if (value instanceof Boolean) {
+            // The XPath tests whether there is a match.
+            return value;
+          }
           int matches =
               value instanceof NodeList nodes ? nodes.getLength() : matches(count, exchange);
           if (matches == 0) {
@@ -45,6 +52,18 @@ public final class XPathValues {
   public static IllegalArgumentException several() {
     return new IllegalArgumentException(
         "An XPath has several matches, but one value is needed. Use a `split`, sum(PATH), or (PATH)[1] for the first");
+  }
+
+  /** Fails if Camel would join several matches, as it does to make 1020 of 10 and 20. */
+  static void requireOne(Object value, Class<?> type) {
+    // A single element is a NodeList too, of its children. Several elements make valid XML.
+    if (value instanceof NodeList nodes
+        && !(value instanceof Node)
+        && nodes.getLength() > 1
+        && (Number.class.isAssignableFrom(Primitives.wrap(type))
+            || (type == String.class && !(nodes.item(0) instanceof Element)))) {
+      throw several();
+    }
   }
 
   private static int matches(Expression count, Exchange exchange) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Tells from a statement's text whether it reads a table, and whether it takes a lock. */
 public final class TableReads {
-  private static final String NAME = "(?:\\w+|\"[^\"]*\")";
+  private static final String NAME = SqlText.NAME;
   private static final Pattern INNERMOST = Pattern.compile("\\(([^()]*)\\)");
 
   /** Stands for a pair of brackets whose content has been looked at. */

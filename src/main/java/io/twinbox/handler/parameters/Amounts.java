@@ -34,7 +34,12 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
     for (int i = 0; i < values.size(); i++) {
       Object value = values.get(i);
       if (value == null) {
-        if (types.destinations().isCalculatedWith(database, i) && !isOptional.test(i)) {
+        List<Integer> coalesce = types.destinations().coalesceEndingWith(i);
+        boolean becomesNull =
+            coalesce.isEmpty()
+                ? types.destinations().isCalculatedWith(database, i)
+                : coalesce.stream().allMatch(other -> values.get(other) == null);
+        if (becomesNull && !isOptional.test(i)) {
           throw nullInCalculation(i);
         }
       } else if (value instanceof Collection<?> list && types.type(i).startsWith("_")) {

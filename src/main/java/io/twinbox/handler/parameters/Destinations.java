@@ -1,6 +1,7 @@
 package io.twinbox.handler.parameters;
 
 import io.twinbox.database.SqlResources;
+import io.twinbox.files.SqlText;
 import io.twinbox.handler.parameters.Operand.Use;
 import io.twinbox.handler.parameters.SqlParameters.Placeholder;
 import java.sql.Connection;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.postgresql.util.ServerErrorMessage;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -44,7 +46,8 @@ final class Destinations {
           "(?i)\\s*(?:::|AS\\s)\\s*((?:numeric|decimal)\\s*\\([\\d\\s,-]+\\)|(?:real|float4)\\b)");
 
   private static final String CHANGED_TABLE =
-      "\\b(?:INTO|(?<!\\b(?:DO|THEN|FOR|KEY)\\s{1,99})UPDATE)\\s+(?:ONLY\\s+)?((?:\\w+|\"[^\"]+\")(?:\\.(?:\\w+|\"[^\"]+\"))?)";
+      "\\b(?:INTO|(?<!\\b(?:DO|THEN|FOR|KEY)\\s{1,99})UPDATE)\\s+(?:ONLY\\s+)?(NAME(?:\\.NAME)?)"
+          .replace("NAME", SqlText.NAME);
 
   private record Column(String name, String type) {}
 
@@ -53,6 +56,7 @@ final class Destinations {
   private final ValueUses code;
   private final Map<Integer, List<String>> storedAs = new ConcurrentHashMap<>();
   private final Map<Integer, Boolean> calculated = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Integer>> coalesces = new ConcurrentHashMap<>();
 
   Destinations(SqlParameters statement, ParameterTypes types) {
     this.statement = statement;
@@ -110,11 +114,29 @@ final class Destinations {
     if (!calculated.containsKey(i)) {
       Placeholder parameter = statement.all().get(i);
       boolean isTested =
-          Stream.concat(sameValues(parameter).stream(), code.usesOfAlias(parameter).stream())
+          Stream.concat(
+                  sameValues(parameter).stream().filter(it -> !code.areSiblings(it, parameter)),
+                  code.usesOfAlias(parameter).stream())
               .anyMatch(value -> TESTED.matcher(code.after(value)).lookingAt());
       calculated.put(i, !isTested && reachesCalculation(database, parameter));
     }
     return calculated.get(i);
+  }
+
+  /**
+   * Returns the indexes of the parameters in a calculated coalesce that has nothing else, and ends
+   * with this parameter. If there is no such coalesce, the list is empty.
+   */
+  List<Integer> coalesceEndingWith(int i) {
+    return coalesces.computeIfAbsent(
+        i,
+        last -> {
+          int start = code.startOfCalculatedCoalesce(statement.all().get(last));
+          return IntStream.rangeClosed(0, last)
+              .filter(other -> start >= 0 && statement.all().get(other).start() > start)
+              .boxed()
+              .toList();
+        });
   }
 
   private List<Placeholder> sameValues(Placeholder value) {

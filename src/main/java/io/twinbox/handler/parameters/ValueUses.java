@@ -2,6 +2,7 @@ package io.twinbox.handler.parameters;
 
 import io.twinbox.files.SqlText;
 import io.twinbox.handler.parameters.SqlParameters.Placeholder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -24,6 +25,13 @@ record ValueUses(String code) {
   private static final Pattern ALIAS =
       Pattern.compile("(?i)\\s+(?:AS\\s+)?(?!" + SqlParameters.KEYWORDS + ")([a-z]\\w*)");
 
+  private static final Pattern ONLY_PARAMETERS =
+      Pattern.compile(
+          "(?i)(?:[\\s,)]|_+\\b|CAST\\s*\\(|(?:AS\\s|::)[\\w\\s]+(?:\\([\\d\\s,]*\\))?)*+");
+
+  private static final Pattern CLAUSE =
+      Pattern.compile("(?i)\\b(WHERE|HAVING|ON|SELECT|INSERT|UPDATE)\\b");
+
   Stream<MatchResult> find(String regex) {
     return Pattern.compile(regex, Pattern.CASE_INSENSITIVE).matcher(code).results();
   }
@@ -34,6 +42,31 @@ record ValueUses(String code) {
 
   Calculation calculation(Placeholder value) {
     return Calculation.of(code, value.start(), value.end());
+  }
+
+  /** Returns where a calculated coalesce of only parameters begins, if this is its last, or -1. */
+  int startOfCalculatedCoalesce(Placeholder value) {
+    for (MatchResult call : find("\\bcoalesce\\s*\\(").toList()) {
+      int end = SqlText.closingBracket(code, call.end());
+      if (call.end() <= value.start()
+          && value.end() <= end
+          && ONLY_PARAMETERS.matcher(code.substring(call.end(), end)).matches()
+          && !SqlText.withoutBrackets(code.substring(value.end(), end)).contains(",")
+          && Calculation.of(code, call.start(), end + 1) == Calculation.CALCULATED) {
+        return call.start();
+      }
+    }
+    return -1;
+  }
+
+  /** Returns whether two values are in different items of one list, such as that of SET. */
+  boolean areSiblings(Placeholder one, Placeholder other) {
+    String between =
+        SqlText.withoutBrackets(
+            code.substring(
+                Math.min(one.start(), other.start()), Math.max(one.start(), other.start())));
+    return between.replaceAll("(?s)^.*\\)|\\(.*", "").contains(",")
+        && !CLAUSE.matcher(between).find();
   }
 
   /** Returns the whole expression of a value, with its casts, but without its alias. */
@@ -60,15 +93,28 @@ record ValueUses(String code) {
   List<Placeholder> usesOfAlias(Placeholder value) {
     Operand operand = operand(value);
     Matcher alias = ALIAS.matcher(code).region(operand.end(), code.length());
-    return operand.use() != Operand.Use.SCALED && alias.lookingAt()
-        ? uses("(?:%s)?".formatted(withQueries()), alias.group(1))
-            .filter(use -> use.start() > alias.end())
-            .toList()
-        : List.of();
+    if (operand.use() == Operand.Use.SCALED || !alias.lookingAt()) {
+      return List.of();
+    }
+    List<Placeholder> later = new ArrayList<>();
+    for (Placeholder use : uses("(?:%s)?".formatted(withQueries()), alias.group(1)).toList()) {
+      boolean isDefinition = code.substring(0, use.start()).matches("(?is).*\\bAS\\s+");
+      if (isDefinition && !later.isEmpty()) {
+        // After `amount * 100 AS amount`, the name stands for another value.
+        break;
+      } else if (!isDefinition && use.start() > alias.end()) {
+        later.add(use);
+      }
+    }
+    return later;
   }
 
   List<Placeholder> usesOfInserted(String column) {
-    return uses(withQueries(), column).toList();
+    String quoted = new SqlText('"' + column + '"').code();
+    return Stream.of(column, quoted.substring(1, quoted.length() - 1))
+        .distinct()
+        .flatMap(name -> uses(withQueries(), name))
+        .toList();
   }
 
   /** Matches the qualifiers under which a value can be passed on, as opposed to those of tables. */

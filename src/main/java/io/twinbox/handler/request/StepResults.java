@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.camel.AsyncProcessor;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
@@ -100,8 +99,8 @@ public final class StepResults {
     }
     SqlEndpoint sql = endpoint.startsWith("sql") ? (SqlEndpoint) camel.getEndpoint(uri) : null;
     if (sql != null && hidesCount(sql, variable)) {
-      String prefix = variable == null ? null : "header:" + variable + ".";
-      watched = new WatchedStep(watched, exchange -> countChangedRows(prefix, exchange));
+      String count = returnsRows(sql) ? SqlConstants.SQL_ROW_COUNT : SqlConstants.SQL_UPDATE_COUNT;
+      watched = new WatchedStep(watched, exchange -> countChangedRows(count, variable, exchange));
     }
     if (sql != null && sql.getOutputHeader() != null) {
       results.add("header." + sql.getOutputHeader());
@@ -128,24 +127,22 @@ public final class StepResults {
         || (variable != null && code.matches("(?is)\\s*(INSERT|UPDATE|DELETE|MERGE)\\b.*"));
   }
 
+  private static boolean returnsRows(SqlEndpoint sql) {
+    return SqlText.withoutBrackets(new SqlText(sql.getQuery()).code())
+        .matches("(?is)[^;]*\\bRETURNING\\b.*|(?![^;]*\\b(INSERT|UPDATE|DELETE|MERGE)\\b).*");
+  }
+
   /**
-   * @param prefix begins the names of the variables that get the step's headers, or is null
+   * @param count the header into which Camel puts this statement's count
+   * @param variable the variable that gets the step's result and headers, or null
    */
-  private static Runnable countChangedRows(String prefix, Exchange exchange) {
+  private static Runnable countChangedRows(String count, String variable, Exchange exchange) {
     FOUND_NULL.remove();
-    exchange.getMessage().removeHeader(SqlConstants.SQL_UPDATE_COUNT);
-    exchange.getMessage().removeHeader(SqlConstants.SQL_ROW_COUNT);
     return () -> {
       Object rows =
-          Stream.of(SqlConstants.SQL_UPDATE_COUNT, SqlConstants.SQL_ROW_COUNT)
-              .map(
-                  name ->
-                      prefix == null
-                          ? exchange.getMessage().getHeader(name)
-                          : exchange.getVariable(prefix + name))
-              .filter(Objects::nonNull)
-              .findFirst()
-              .orElse(null);
+          variable == null
+              ? exchange.getMessage().getHeader(count)
+              : exchange.getVariable("header:%s.%s".formatted(variable, count));
       exchange
           .getMessage()
           .setHeader(SqlConstants.SQL_UPDATE_COUNT, FOUND_NULL.get() == null ? rows : (Object) 1);
@@ -156,9 +153,12 @@ public final class StepResults {
     return sql != null && sql.getOutputType() == SqlOutputType.SelectOne;
   }
 
-  /** Records what a lookup's NULL means. Any other result ends an earlier null's use as a value. */
+  /**
+   * Records whether a lookup's NULL may be used as a value. If the step had another result, the
+   * permission that an earlier NULL in the same header, variable or body had is withdrawn.
+   */
   private static void explain(String result, Reason reason, Exchange exchange) {
-    // On a header, UNKNOWN would fail the message as soon as any bean runs.
+    // A bean counts as reading every header, so UNKNOWN on a header would fail any route with one.
     if (reason == Reason.NULL || (reason != null && !result.startsWith("header."))) {
       new Absent("${%s}".formatted(result), reason).storeIn(result, exchange);
     } else if (Absent.storedIn(result, "", exchange).isNullInSql()) {

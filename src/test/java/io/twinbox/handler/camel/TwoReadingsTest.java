@@ -39,7 +39,8 @@ class TwoReadingsTest {
           "at",
           "2026-01-01T11:00:00+02:00");
 
-  private static final String XML = "<doc xmlns:b='urn:new'><b:entry>5</b:entry><empty/></doc>";
+  private static final String XML =
+      "<doc xmlns:b='urn:new'><b:entry>5</b:entry><empty a='1' b='2'/></doc>";
 
   @TempDir Path dir;
 
@@ -116,6 +117,13 @@ class TwoReadingsTest {
           setHeader: {name: a, xpath: {expression: //none, resultType: Double}} THEN SELECT     ; ${optional(${header.a})}
           setHeader: {name: a, xpath: /doc/*} THEN SELECT                                       ; several matches
           setHeader: {name: a, xpath: {expression: /doc/*, resultType: String}} THEN SELECT     ; several matches
+          setHeader: {name: b, xpath: //empty/@*} THEN setHeader: {name: a, simple: 'x${header.b}'} THEN SELECT ; several matches
+          setHeader: {name: b, xpath: /doc/*} THEN setHeader: {name: a, simple: '${long:header.b}'} THEN SELECT ; several matches
+          setHeader: {name: b, xpath: /doc/*} THEN setHeader: {name: a, simple: 'x${header.b}'} THEN SELECT ; =[x<
+          setHeader: {name: a, xpath: {expression: //none, resultType: Boolean}} THEN SELECT    ; =[f
+          setHeader: {name: a, xpath: {expression: /doc/*, resultType: Boolean}} THEN SELECT    ; =[t
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: '${header.a} < 5', steps: [log: a]} ; string()
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a} == 'x'", steps: [log: a]} ; =<doc
           setHeader: {name: a, xpath: //none/text()} THEN SELECT                                ; ${optional(${header.a})}
           setHeader: {name: a, xpath: {expression: //empty, resultType: String}} THEN SELECT    ; =[]
           setHeader: {name: a, xpath: {expression: 'string(//none)', resultQName: STRING}} THEN SELECT ; =[]

@@ -43,6 +43,7 @@ class AmountsTest {
             CREATE DOMAIN cents AS numeric(12, 2);
             CREATE TABLE t (id int PRIMARY KEY, n numeric(12, 2), d cents, m money, r real, f float8, i int, big bigint,
                             free numeric, fine numeric(30, 6), list numeric(12, 2)[], note text, "Net Sum" numeric(12, 2));
+            CREATE TABLE gebühr (id int PRIMARY KEY, "limit" numeric(12, 2));
             CREATE TABLE wide (id int, n numeric(12, 4));
             INSERT INTO t VALUES (1, 500, 500, 500, 500, 500, 500, 500, 500, 500, '{}', 'a', 500)
             """);
@@ -73,6 +74,7 @@ class AmountsTest {
         "INSERT INTO t (id, list) VALUES (2, ARRAY[CAST(:#a AS numeric)])",
         "INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET n = t.n + :#a",
         "INSERT INTO t (id, n) SELECT 2, -CAST(:#a AS numeric) UNION ALL SELECT 3, CAST(:#a AS numeric)",
+        "INSERT INTO gebühr VALUES (1, :#a)",
         "UPDATE t SET n = n + :#a",
         "UPDATE t SET m = m - :#a",
         "UPDATE t SET n = n + coalesce(:#a, 0)",
@@ -113,6 +115,8 @@ class AmountsTest {
         "UPDATE t SET n = 1 WHERE n > :#a",
         "UPDATE t SET n = CASE WHEN :#a > 0 THEN 1 ELSE 2 END",
         "WITH u AS (UPDATE t SET n = 1 RETURNING id) INSERT INTO wide SELECT id, :#a FROM u",
+        "WITH p AS (SELECT CAST(:#a AS numeric) AS a), c AS (SELECT a * 1000 AS a FROM p) UPDATE t SET big = a FROM c",
+        "WITH p AS (SELECT CAST(:#a AS numeric) AS a), c AS (SELECT round(a, 2) AS a FROM p) UPDATE t SET n = a FROM c",
         "SELECT n + :#a FROM t"
       })
   void aValueThatIsKeptOrRoundedOnPurposeIsAccepted(String sql) throws IOException {
@@ -176,6 +180,9 @@ class AmountsTest {
         "UPDATE t SET n = greatest(n - :#a::numeric, 0)",
         "UPDATE t SET n = n + CASE WHEN id = 1 THEN :#a ELSE 0 END",
         "UPDATE t SET note = note || :#a",
+        "UPDATE t SET n = n + coalesce(:#a, CAST(:#a AS numeric(12, 2)))",
+        "UPDATE t SET note = CASE WHEN CAST(:#a AS numeric) IS NULL THEN 'none' END, n = n + :#a",
+        "INSERT INTO gebühr AS g VALUES (1, :#a) ON CONFLICT (id) DO UPDATE SET \"limit\" = g.\"limit\" + excluded.\"limit\"",
         "WITH w AS (INSERT INTO wide VALUES (1, :#a) RETURNING *) UPDATE t SET n = t.n + w.n FROM w",
         "WITH p AS (SELECT CAST(:#a AS numeric) a), w AS (INSERT INTO wide SELECT 1, a FROM p) UPDATE t SET n = n + a FROM p",
         "UPDATE t SET i = i + s.a FROM (SELECT CAST(:#a AS int) AS a) AS s",
@@ -201,6 +208,11 @@ class AmountsTest {
         "INSERT INTO t (id, n, i) VALUES (1 + 1, :#a, -1)",
         "UPDATE t SET n = n + coalesce(:#a, 0)",
         "UPDATE t SET n = coalesce(n + :#a, n)",
+        "UPDATE t SET n = n + coalesce(:#${body.size}, :#a)",
+        "UPDATE t SET n = n + coalesce(i, :#a)",
+        "UPDATE t SET n = CASE WHEN :#a::numeric IS NULL THEN n ELSE greatest(0, n + :#a) END",
+        "SELECT n + :#a, 1 FROM t WHERE CAST(:#a AS numeric) IS NOT NULL",
+        "WITH p AS (SELECT CAST(:#a AS numeric) AS a), c AS (SELECT coalesce(a, 0) AS a FROM p) UPDATE t SET n = n + a FROM c",
         "UPDATE t SET n = n + greatest(:#a, 0)",
         "WITH p AS (SELECT CAST(:#a AS numeric) AS n) UPDATE t SET n = t.n + coalesce(p.n, 0) FROM p",
         "UPDATE t SET n = CASE WHEN CAST(:#a AS numeric) IS NULL THEN n ELSE n + :#a END",
