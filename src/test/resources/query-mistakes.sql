@@ -62,6 +62,27 @@ SELECT (SELECT SUM(amount) FROM d.t WHERE NEW AND t.c = c.id) AS payload FROM d.
 
 SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE(@since) GROUP BY DATE_TRUNC(day, MONTH) -- SUM()
 
+SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE(@since) GROUP BY FORMAT_DATE('%Y-%m',day) -- SUM()
+
+SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE(@since) GROUP BY LAST_DAY(day) -- SUM()
+
+SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE(@since) GROUP BY FORMAT_DATE('%Y-%m-%d',day)
+
+SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE_TRUNC(DATE(@since), MONTH) GROUP BY FORMAT_DATE('%Y-%m',day)
+
+SELECT SUM(amount) AS payload FROM d.t WHERE NEW AND day >= DATE(@since) GROUP BY day -- SUM()
+
+SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE(@since) AND _PARTITIONDATE >= DATE(@since) GROUP BY day
+
+WITH u AS (SELECT DISTINCT * FROM d.t WHERE NEW)
+SELECT SUM(amount * price) AS payload FROM u JOIN d.prices USING (plan) GROUP BY day -- SUM()
+
+WITH u AS (SELECT id, ANY_VALUE(day) AS day, ANY_VALUE(amount) AS amount FROM d.t WHERE NEW GROUP BY id)
+SELECT SUM(amount) AS payload FROM u GROUP BY day -- SUM()
+
+WITH u AS (SELECT c, day, SUM(amount) AS amount FROM d.t WHERE day >= DATE(@since) GROUP BY c, day)
+SELECT SUM(amount) AS payload FROM u GROUP BY day
+
 WITH range_of AS (SELECT @since AS first)
 SELECT SUM(amount) AS payload FROM d.t, range_of WHERE ts >= first GROUP BY customer -- SUM()
 

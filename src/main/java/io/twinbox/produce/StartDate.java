@@ -3,6 +3,7 @@ package io.twinbox.produce;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.TopicFile;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
 
@@ -19,12 +20,11 @@ public final class StartDate {
    * owed, even one that was loaded earlier, such as a prepayment.
    */
   public static boolean excludesDaysBefore(Path statement, Instant start) {
+    // The start may be a local midnight, which is up to 12 hours later than that of UTC.
+    String earliest = start.minus(Duration.ofHours(12)).toString();
     return CONDITION
         .matcher(new SqlText(TopicFile.read(statement), SqlText.Dialect.BIGQUERY).uncommented())
         .results()
-        .map(day -> day.group(1) + "T00:00:00Z")
-        .min(String::compareTo)
-        .filter(day -> day.compareTo(start.toString()) >= 0)
-        .isPresent();
+        .anyMatch(day -> (day.group(1) + "T00:00:00Z").compareTo(earliest) >= 0);
   }
 }

@@ -21,7 +21,7 @@ class StartDateTest {
       FROM t WHERE (t.used_on >= '2026-03-01' OR used_on IS NULL)     | true
       FROM t WHERE paid AND DATE(used_at) >= DATE "2026-04-01"        | true
       FROM t WHERE used_on >= '2026-02-28'                            | false
-      FROM t WHERE used_on >= '2026-03-01' AND born >= '2020-01-01'   | false
+      FROM t WHERE used_on >= '2026-03-01' AND born >= '2020-01-01'   | true
       FROM t -- WHERE used_on >= '2026-03-01'                         | false
       SUM(IF(used_on >= '2026-06-01', new_price, old_price)) FROM t   | false
       """)
@@ -30,6 +30,8 @@ class StartDateTest {
     Path file = Files.writeString(folder.resolve("query.sql"), "SELECT id, " + sql);
 
     assertThat(StartDate.excludesDaysBefore(file, Instant.parse("2026-03-01T00:00:00Z")))
+        .isEqualTo(excludes);
+    assertThat(StartDate.excludesDaysBefore(file, Instant.parse("2026-03-01T00:00:00-05:00")))
         .isEqualTo(excludes);
   }
 }

@@ -2,6 +2,8 @@ package io.twinbox.produce.query;
 
 import static io.twinbox.produce.query.Token.SINCE;
 
+import com.google.common.collect.Multimap;
+import com.google.common.collect.MultimapBuilder;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
 import io.twinbox.produce.query.Select.Use;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,12 +43,20 @@ public final class QueryCheck {
   private static final String ARRIVAL =
       ".*(CREAT|UPDAT|MODIF|LOAD|INSERT|INGEST|ARRIV|RECEIV|_PARTITION).*";
 
+  private static final String PARTITION = "(.*\\.)?(_PARTITION(DATE|TIME)|_TABLE_SUFFIX)";
+  private static final Pattern ON_PURPOSE = Pattern.compile("(?i).*--\\s*on purpose");
+
+  /** Matches a call that formats a date without its day, such as FORMAT_DATE('%Y-%m', day). */
+  private static final Pattern FORMATS_NO_DAY =
+      Pattern.compile(
+          "(?s)(?i:FORMAT_(DATE|TIME)\\w*)\\s*\\(\\s*(['\"])((?!%[cdDeFjsx]).)*?\\2\\s*,");
+
   private final String file;
   private final SqlText sql;
   private final Select query;
   private final List<Use> key;
   private final List<Condition> conditions;
-  private final Map<Select, Map<String, Condition>> sinceFilters = new HashMap<>();
+  private final Map<Select, Multimap<String, Condition>> sinceFilters = new HashMap<>();
   private final List<Finding> mistakes = new ArrayList<>();
 
   private QueryCheck(String file, SqlText sql) {
@@ -67,6 +78,19 @@ public final class QueryCheck {
 
   private void report(Token at, String problem, String remedy) {
     mistakes.add(new Finding(file, sql.line(at.position()), problem, remedy));
+  }
+
+  /** Reports what is usually a mistake, but can be right because of how the table is loaded. */
+  private void suspect(Token at, String problem, String remedy) {
+    if (!ON_PURPOSE
+        .matcher(sql.toString())
+        .region(at.position(), sql.toString().length())
+        .lookingAt()) {
+      report(
+          at,
+          problem,
+          remedy + " If it is right for your table, end this line with `-- on purpose`.");
+    }
   }
 
   private void findLimits() {
@@ -116,8 +140,10 @@ public final class QueryCheck {
         .collect(Collectors.groupingBy(Use::select))
         .forEach(
             (select, aggregates) ->
-                sinceFilters(select)
-                    .forEach((alias, filter) -> findPartial(aggregates, alias, filter)));
+                sinceFilters(select).entries().stream()
+                    .filter(it -> !partial(aggregates, it.getKey(), it.getValue()).isEmpty())
+                    .findFirst()
+                    .ifPresent(it -> reportPartial(aggregates, it.getKey(), it.getValue())));
   }
 
   private boolean needsAllRows(Use use) {
@@ -133,12 +159,12 @@ public final class QueryCheck {
   }
 
   /**
-   * Reports an aggregate such as SUM that sees only some rows of a group, because a filter on {@code
+   * Returns the aggregates such as SUM that see only some rows of a group, because a filter on {@code
    * @since} hides the older ones.
    *
    * @param alias the alias of the filtered table, or an empty string if it is unknown
    */
-  private void findPartial(List<Use> aggregates, String alias, Condition filter) {
+  private List<Use> partial(List<Use> aggregates, String alias, Condition filter) {
     List<Use> partial =
         aggregates.stream()
             .filter(
@@ -157,17 +183,19 @@ public final class QueryCheck {
             .collect(Collectors.toSet());
     boolean ofAnotherTable =
         !alias.isEmpty() && !summed.isEmpty() && !summed.contains(alias) && !summed.contains("");
-    if (!partial.isEmpty() && !ofAnotherTable) {
-      report(
-          partial.get(0).token(),
-          "%s sees only the rows after @since (line %d), so its result depends on when produce runs"
-              .formatted(
-                  written(partial.get(0).token()), sql.line(filter.tokens().get(0).position())),
-          "Compute it from all rows, filter the result by @since, as in HAVING MAX(updated_at) >= @since, and put a version into event_key. If the rows of a group always arrive together, add the filtered column to GROUP BY instead.");
-    }
+    return ofAnotherTable ? List.of() : partial;
   }
 
-  private static boolean keepsWholeGroup(Condition filter, List<Use> group) {
+  private void reportPartial(List<Use> aggregates, String alias, Condition filter) {
+    Token first = partial(aggregates, alias, filter).get(0).token();
+    suspect(
+        first,
+        "%s sees only the rows after @since (line %d), so its result depends on when produce runs"
+            .formatted(written(first), sql.line(filter.tokens().get(0).position())),
+        "Compute it from all rows, filter the result by @since, as in HAVING MAX(updated_at) >= @since, and put a version into event_key. If the rows of a group always arrive together, add the filtered column to GROUP BY instead.");
+  }
+
+  private boolean keepsWholeGroup(Condition filter, List<Use> group) {
     if (!Use.shareColumn(group, filter.uses())) {
       return false;
     }
@@ -176,9 +204,17 @@ public final class QueryCheck {
         texts(group).stream()
             .anyMatch(
                 unit -> unit.matches("#.*(WEEK|MONTH|QUARTER|YEAR)") && !has(filter.uses(), unit));
+    isCoarser |= isMonthly(group) && !isMonthly(filter.uses());
     return isRounded
         ? !isCoarser
         : Collections.indexOfSubList(texts(filter.uses()), texts(group)) >= 0;
+  }
+
+  private boolean isMonthly(List<Use> uses) {
+    return has(uses, "LAST_DAY|#.*(MONTH|QUARTER|YEAR)")
+        || uses.stream()
+            .map(use -> sql.uncommented().substring(use.token().position(), use.token().end()))
+            .anyMatch(text -> FORMATS_NO_DAY.matcher(text).lookingAt());
   }
 
   private static List<List<Use>> groupKeys(Use aggregate) {
@@ -202,14 +238,15 @@ public final class QueryCheck {
   }
 
   /** Returns, by table alias, the conditions that filter a SELECT's rows by {@code @since}. */
-  private Map<String, Condition> sinceFilters(Select select) {
-    Map<String, Condition> filters = sinceFilters.get(select);
+  private Multimap<String, Condition> sinceFilters(Select select) {
+    Multimap<String, Condition> filters = sinceFilters.get(select);
     if (filters != null) {
       return filters;
     }
-    Map<String, Condition> found = new HashMap<>();
-    select.branches().forEach(branch -> inherit(branch, "", found));
-    select.sources().forEach((alias, source) -> inherit(source, alias, found));
+    Multimap<String, Condition> found = MultimapBuilder.hashKeys().arrayListValues().build();
+    select.branches().forEach(branch -> inherit(branch, "", false, found));
+    boolean isOnly = select.sources().size() == 1;
+    select.sources().forEach((alias, source) -> inherit(source, alias, isOnly, found));
     for (String clause : List.of("FROM", "WHERE")) {
       for (Condition condition : Condition.in(select, select.clause(clause))) {
         if (has(condition.uses(), SINCE) && !Use.columns(condition.uses()).isEmpty()) {
@@ -218,22 +255,36 @@ public final class QueryCheck {
         }
       }
     }
+    // Beside another filter, one on the partition only saves money.
+    if (found.values().stream().anyMatch(filter -> !has(filter.uses(), PARTITION))) {
+      found.values().removeIf(filter -> has(filter.uses(), PARTITION));
+    }
     sinceFilters.put(select, found);
     return found;
   }
 
   /**
-   * Adds a subquery's {@code @since} filters to those of the outer query. Skips a subquery that
-   * aggregates, because it usually just finds changed ids, and hides none of their older rows.
+   * Adds a subquery's {@code @since} filters to those of the outer query. Skips a joined subquery
+   * that aggregates, because it usually just finds changed ids, and hides none of their older rows.
    */
-  private void inherit(Select source, String alias, Map<String, Condition> filters) {
-    if (source != null
-        && source.clause("GROUP").isEmpty()
-        && source.clause("SELECT").stream()
-            .noneMatch(
-                token -> token.is("DISTINCT") || (token.is(AGGREGATE) && token.inside() != null))) {
-      sinceFilters(source).values().forEach(filter -> filters.put(alias, filter));
+  private void inherit(
+      Select source, String alias, boolean isOnly, Multimap<String, Condition> filters) {
+    if (source != null && (isOnly || !aggregates(source))) {
+      sinceFilters(source).values().stream()
+          .filter(filter -> filters.get(alias).stream().noneMatch(known -> known == filter))
+          .forEach(filter -> filters.put(alias, filter));
     }
+  }
+
+  private static boolean aggregates(Select select) {
+    boolean hasWholeRows = select.columns().stream().anyMatch(it -> it.name().equals("*"));
+    return !select.clause("GROUP").isEmpty()
+        || select.clause("SELECT").stream()
+            .anyMatch(
+                token ->
+                    token.is("DISTINCT")
+                        ? !hasWholeRows
+                        : token.is(AGGREGATE) && token.inside() != null);
   }
 
   private void findUntilAsNow() {
@@ -260,7 +311,7 @@ public final class QueryCheck {
         .filter(use -> use.token().is(UNTIL))
         .forEach(
             use ->
-                report(
+                suspect(
                     use.token(),
                     "%s is used like the current time, but in scheduled runs it is the year 9000"
                         .formatted(written(use.token())),

@@ -4,22 +4,20 @@ import static io.twinbox.produce.query.QueryCheck.CLOCK;
 
 import com.google.common.collect.Iterables;
 import io.twinbox.files.SqlText;
+import io.twinbox.produce.query.Select.Use;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** Reads from a query's text how long it waits before it emits a row. */
 public final class QueryDelay {
   private static final Pattern INTERVAL =
       Pattern.compile("(?i)INTERVAL\\s+(\\d{1,6})\\s+(SECOND|MINUTE|HOUR|DAY)\\b");
-  private static final Pattern SHIFTED_CLOCK =
-      Pattern.compile("(?i)" + CLOCK + "(\\([^()]*\\))?\\s*[,-]\\s*" + INTERVAL);
 
   /** Another way to wait for the clock: TIMESTAMP_DIFF(CURRENT_TIMESTAMP(), ts, HOUR) >= 1. */
   private static final Pattern AGE =
@@ -28,8 +26,12 @@ public final class QueryDelay {
               + CLOCK
               + "(\\([^()]*\\))?\\s*,(?<time>[^;]{1,200}?),\\s*(?<unit>\\w+)\\s*\\)\\s*>=?\\s*(?<count>\\d+)");
 
-  /** A longer interval is an age, as in a reminder after 30 days, and not a wait for late rows. */
+  /**
+   * Unless it follows a month's end, a longer interval is an age, as in a reminder after 14 days.
+   */
   private static final int MAX_DAYS_OF_DELAY = 7;
+
+  private static final int MAX_DAYS_AFTER_MONTH = 27;
 
   private QueryDelay() {}
 
@@ -43,43 +45,60 @@ public final class QueryDelay {
             AGE.matcher(query.uncommented())
                 .replaceAll("${time} < CURRENT_TIMESTAMP() - INTERVAL ${count} ${unit}"),
             SqlText.Dialect.BIGQUERY);
-    List<String> waiting =
-        Condition.allOf(Select.read(sql)).stream()
-            .filter(QueryDelay::waitsForClock)
-            .map(
-                it ->
-                    sql.code()
-                        .substring(
-                            it.tokens().get(0).position(), Iterables.getLast(it.tokens()).end()))
-            .toList();
-    // The query may also calculate its cut-off time elsewhere.
-    Stream<String> shifts = SHIFTED_CLOCK.matcher(sql.code()).results().map(MatchResult::group);
-    return waiting.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            Stream.concat(waiting.stream(), shifts)
-                .flatMap(text -> INTERVAL.matcher(text).results())
-                .map(
-                    it ->
-                        Duration.of(
-                            Long.parseLong(it.group(1)),
-                            ChronoUnit.valueOf(it.group(2).toUpperCase(Locale.ROOT) + "S")))
-                .filter(interval -> interval.toDays() <= MAX_DAYS_OF_DELAY)
-                .max(Comparator.naturalOrder())
-                .orElse(Duration.ZERO));
+    Select select = Select.read(sql);
+    List<Use> watermark = select.trace("WATERMARK");
+    return Condition.allOf(select).stream()
+        .filter(it -> has(clockSide(it), CLOCK))
+        .filter(it -> isAboutMonths(it) || Use.shareColumn(it.uses(), watermark))
+        .map(it -> delay(it, sql))
+        .max(Comparator.naturalOrder());
   }
 
-  private static boolean waitsForClock(Condition condition) {
+  /** Returns what a condition such as {@code due < now} compares a row's time with. */
+  private static List<Use> clockSide(Condition condition) {
     List<Token> tokens = condition.tokens();
     int at = Token.indexOf(tokens, token -> token.is("[<>]=?"));
-    return at < tokens.size()
-        && condition
+    return at == tokens.size()
+        ? List.of()
+        : condition
             .select()
             .trace(
                 tokens.get(at).is("<=?")
                     ? tokens.subList(at, tokens.size())
-                    : tokens.subList(0, at))
-            .stream()
-            .anyMatch(use -> use.token().is(CLOCK));
+                    : tokens.subList(0, at));
+  }
+
+  private static Duration delay(Condition condition, SqlText sql) {
+    String own =
+        sql.code()
+            .substring(
+                condition.tokens().get(0).position(), Iterables.getLast(condition.tokens()).end());
+    // The query may calculate its cut-off time elsewhere.
+    String cutOff =
+        clockSide(condition).stream()
+            .map(use -> use.token().text().replace("#", ""))
+            .collect(Collectors.joining(" "));
+    return INTERVAL
+        .matcher(own + " " + cutOff)
+        .results()
+        .map(
+            it ->
+                Duration.of(
+                    Long.parseLong(it.group(1)),
+                    ChronoUnit.valueOf(it.group(2).toUpperCase(Locale.ROOT) + "S")))
+        .filter(
+            interval ->
+                interval.toDays()
+                    <= (isAboutMonths(condition) ? MAX_DAYS_AFTER_MONTH : MAX_DAYS_OF_DELAY))
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  private static boolean isAboutMonths(Condition condition) {
+    return has(condition.uses(), "LAST_DAY|#MONTH");
+  }
+
+  private static boolean has(List<Use> uses, String pattern) {
+    return uses.stream().anyMatch(use -> use.token().is(pattern));
   }
 }

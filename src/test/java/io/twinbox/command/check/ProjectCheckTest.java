@@ -147,11 +147,18 @@ class ProjectCheckTest {
           false | 0 0 * * * UTC              | due <= TIMESTAMP_SUB(CURRENT_TIMESTAMP(), INTERVAL 1 HOUR)
           false | 0 0 1 * * UTC              | due <= TIMESTAMP_SUB(CURRENT_TIMESTAMP(), INTERVAL 30 DAY)
           false | 0 0 1 * * Europe/Amsterdam | day >= DATE_SUB(CURRENT_DATE(), INTERVAL 90 DAY)
+          true  | 0 6 2 * * UTC              | due < cut_off
+          true  | 0 6 2 * * UTC              | LAST_DAY(day) < CURRENT_DATE() - INTERVAL 10 DAY
+          false | 0 6 2 * * UTC              | day < CURRENT_DATE() AND seen >= CURRENT_DATE() - INTERVAL 7 DAY
+          false | 0 0 1 * * Europe/Amsterdam | valid_from <= CURRENT_TIMESTAMP()
           false | 0 0 1 * * Europe/Amsterdam | amount > 0
           """)
   void aMonthlyRunIsRefusedOnlyIfTheQueryStillHoldsTheMonthBack(
       boolean isRefused, String schedule, String condition) throws IOException {
-    Files.writeString(project.resolve("query.sql"), "SELECT * FROM d.t WHERE " + condition);
+    Files.writeString(
+        project.resolve("query.sql"),
+        "WITH p AS (SELECT CURRENT_TIMESTAMP() - INTERVAL 2 DAY AS cut_off) SELECT IFNULL(due, day) AS watermark FROM d.t, p WHERE "
+            + condition);
     Files.writeString(project.resolve("topic.properties"), "twinbox.produce.schedule=" + schedule);
 
     assertThat(ScheduleCheck.find(TopicSettings.read(project, Map.of())))

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QueryCheckTest {
 
@@ -54,6 +55,17 @@ class QueryCheckTest {
     mistakes.forEach(
         mistake ->
             assertThat(mistake.problem()).contains(lines.get(mistake.line() - 1).split(" -- ")[1]));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT SUM(l.price * o.rate) AS payload FROM d.o, UNNEST(o.lines) l WHERE o.ts >= @since GROUP BY o.id",
+        "SELECT expired_at AS watermark FROM d.t WHERE expired_at >= @since AND expired_at < @until"
+      })
+  void aCommentOnItsLineAcceptsWhatDependsOnHowTheTableIsLoaded(String query) {
+    assertThat(mistakes(query + "\n-- on purpose")).hasSize(1);
+    assertThat(mistakes(query + " -- on purpose: the rows arrive together")).isEmpty();
   }
 
   @Test
