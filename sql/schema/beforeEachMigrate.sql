@@ -16,7 +16,8 @@ BEGIN
       AND defaclnamespace IN (0, CAST(quote_ident(current_schema()) AS regnamespace))
       AND grantee <> defaclrole
       AND (defaclobjtype IN ('r', 'S') OR defaclobjtype = 'f' AND grantee <> 0)
-      AND grantee NOT IN (SELECT kept.grantee FROM pg_attribute, aclexplode(attacl) AS kept WHERE attrelid = outbox AND attname = 'id')
+      AND grantee NOT IN (SELECT kept.grantee FROM pg_attribute, aclexplode(attacl) AS kept WHERE attrelid = outbox AND attname = 'id'
+                          AND privilege_type = 'REFERENCES')
   LOOP
     EXECUTE format('ALTER DEFAULT PRIVILEGES %s REVOKE %s ON %s FROM %s', entry.scope, entry.privilege_type, entry.kind, entry.role);
     undo := undo || format('ALTER DEFAULT PRIVILEGES %s GRANT %s ON %s TO %s %s;', entry.scope, entry.privilege_type, entry.kind, entry.role, entry.option);

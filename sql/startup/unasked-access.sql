@@ -1,5 +1,6 @@
 -- Returns the roles that default privileges, or a grant on a whole schema, have given access to Twinbox's objects, with the statements that
--- revoke it. PostgreSQL does not record where a grant came from. But neither makes a grant on a column, so one on pubsub_outbox.id lets a role in.
+-- revoke it. PostgreSQL does not record where a grant came from. But neither they nor Twinbox grant REFERENCES on a column, so that
+-- grant on pubsub_outbox.id lets a role in.
 WITH outbox AS (
   SELECT oid, relnamespace AS schema, relowner AS owner FROM pg_class WHERE oid = to_regclass('pubsub_outbox')
 ),
@@ -20,12 +21,17 @@ access AS (
   SELECT DISTINCT grantee, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE CAST(CAST(grantee AS regrole) AS text) END AS role, kind, name, schema,
          -- Nobody would grant access to this internal table or to this trigger function by name.
          short_name IN ('twinbox_retention', 'pubsub_outbox_enqueue')
-           OR is_guarded AND grantee IN (SELECT given.grantee FROM pg_default_acl, aclexplode(defaclacl) AS given) AS is_unasked
+           OR is_guarded AND grantee IN (SELECT given.grantee FROM pg_default_acl, aclexplode(defaclacl) AS given
+                                         WHERE defaclrole = owner AND defaclnamespace IN (0, schema))
+             -- Twinbox itself grants these roles some tables and functions, but no payloads.
+             AND (pg_get_userbyid(grantee) NOT IN ('twinbox_read', 'twinbox_reconcile') OR short_name IN ('pubsub_outbox', 'pubsub_outbox_scheduled'))
+           AS is_unasked
   FROM object, outbox, aclexplode(permissions)
   WHERE has_schema_privilege(grantee, schema, 'USAGE')
     AND NOT pg_has_role(grantee, owner, 'USAGE')
     AND NOT (grantee = 0 AND (kind <> 'TABLE' OR short_name = 'call_rule'))
-    AND grantee NOT IN (SELECT kept.grantee FROM pg_attribute, aclexplode(attacl) AS kept WHERE attrelid = outbox.oid AND attname = 'id')
+    AND grantee NOT IN (SELECT kept.grantee FROM pg_attribute, aclexplode(attacl) AS kept WHERE attrelid = outbox.oid AND attname = 'id'
+                        AND privilege_type = 'REFERENCES')
 )
 SELECT role, CAST(CAST(schema AS regnamespace) AS text) AS schema,
        concat_ws(E'\n', 'REVOKE ALL ON ' || string_agg(name, ', ' ORDER BY name) FILTER (WHERE kind = 'TABLE') || ' FROM ' || role || ';',

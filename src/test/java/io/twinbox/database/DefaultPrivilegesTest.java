@@ -86,6 +86,34 @@ class DefaultPrivilegesTest extends TwinboxTest {
     assertThat(access()).contains("pubsub_outbox", "twinbox_check_address");
   }
 
+  @Test
+  void aRoleThatMayReadTheIdsIsNotTakenForOneThatHasBeenLetIn() throws IOException {
+    loadLastRelease();
+    asOwner.execute("GRANT SELECT (id) ON pubsub_outbox TO " + web);
+
+    assertThat(refusal()).isNotEmpty();
+  }
+
+  @Test
+  void defaultPrivilegesInAnotherSchemaDoNotStopAnUpgrade() throws IOException {
+    asOwner.execute(
+        """
+        DROP TABLE call_log;
+        ALTER DEFAULT PRIVILEGES IN SCHEMA public REVOKE ALL ON TABLES FROM %1$s;
+        ALTER DEFAULT PRIVILEGES REVOKE ALL ON SEQUENCES FROM %1$s;
+        ALTER DEFAULT PRIVILEGES REVOKE ALL ON FUNCTIONS FROM %1$s;
+        CREATE SCHEMA reports;
+        ALTER DEFAULT PRIVILEGES IN SCHEMA reports GRANT SELECT ON TABLES TO %1$s
+        """
+            .formatted(web));
+    loadLastRelease();
+    asOwner.execute("GRANT SELECT ON produce_run TO " + web);
+
+    migrate();
+
+    assertThat(access()).containsExactly("produce_run");
+  }
+
   private void loadLastRelease() throws IOException {
     asOwner.execute(Files.readString(Path.of("src/test/resources/released/dd58a41.sql")));
   }
