@@ -18,9 +18,6 @@ public record Listing(long maxRows, long maxCharacters) {
   public static final Listing COMMAND =
       SERVICE.times(Math.max(1, Runtime.getRuntime().maxMemory() / 100_000_000));
 
-  /** Small, because the driver holds this many rows before they can be counted. */
-  static final int FETCH_SIZE = 10;
-
   private static final ColumnMapRowMapper ROW =
       new ColumnMapRowMapper() {
         /** Numbers and booleans as they are, everything else as psql shows it. */
@@ -33,6 +30,11 @@ public record Listing(long maxRows, long maxCharacters) {
 
   private Listing times(long factor) {
     return new Listing(maxRows * factor, maxCharacters * factor);
+  }
+
+  /** A small part of the limit, because the driver holds this many rows before they are counted. */
+  int fetchSize() {
+    return (int) (maxRows / 1_000);
   }
 
   List<Map<String, Object>> read(ResultSet result) throws SQLException {
