@@ -39,6 +39,10 @@ final class TemplateCheck {
       Pattern.compile(
           "(?is)\\$\\{(minorUnits\\(|date[:-]|(int|long):|html(Encode)?\\(|base64Encode\\(|header\\.(Idempotency-Key|outbox_id)}).*");
 
+  /** Matches an iif that has fixed XML as an argument. */
+  private static final Pattern CHOOSES_TAGS =
+      Pattern.compile("(?s)\\$\\{iif\\(.*,\\s*'?<\\p{L}[^,$]*>'?\\s*(,.*)?\\)}");
+
   /** Matches the punctuation that marks a text as JSON, form data or a URL. */
   private static final Pattern STRUCTURE = Pattern.compile("\"\\s*:|^[{/]|[\\w\\]]=|://");
 
@@ -58,7 +62,7 @@ final class TemplateCheck {
     assignments = new Assignments(camel, steps);
     sendsOtherFormat =
         assignments.contentTypes().stream()
-            .anyMatch(type -> !type.matches(".*(json|form-urlencoded|html|xml|plain).*"));
+            .anyMatch(type -> !type.matches("[^;]*(json|form-urlencoded|html|xml|plain).*"));
     structured = assignments.madeOf((name, value) -> hasStructure(value));
     ofKeys = assignments.usedInKeys();
     unescaped =
@@ -133,6 +137,12 @@ final class TemplateCheck {
                           .formatted(function)));
     }
     for (String function : assignments.functions(value)) {
+      if (Xml.is(outline) && CHOOSES_TAGS.matcher(function).matches()) {
+        report(
+            step,
+            "the tags in %s would be escaped, and sent as text".formatted(function),
+            "Put ${xml(…)} around each fixed piece of XML.");
+      }
       List<String> names = Assignments.readBy(function);
       // Detect a template that is filled in by a function such as replace(), which escapes nothing.
       boolean fillsIn =

@@ -1,6 +1,8 @@
 package io.twinbox.handler.request;
 
 import com.google.common.base.Splitter;
+import com.google.common.escape.Escaper;
+import com.google.common.escape.Escapers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,10 @@ import org.apache.hc.core5.net.PercentCodec;
 
 /** Builds a request's query string from all that the route has set. Camel would send only one. */
 final class Queries {
+  /** Encodes what servers reject or take for a separator, and Camel leaves in a raw query. */
+  private static final Escaper RESERVED =
+      Escapers.builder().addEscape('[', "%5B").addEscape(']', "%5D").addEscape(';', "%3B").build();
+
   private Queries() {}
 
   /**
@@ -23,13 +29,17 @@ final class Queries {
    * them twice, and so turns %2B into a space.
    */
   static String asWritten(String uri, HttpEndpoint endpoint) {
-    List<String> ofCamel = fields(endpoint.getHttpUri().getRawQuery());
+    List<String> ofCamel = new ArrayList<>(fields(endpoint.getHttpUri().getRawQuery()));
     List<String> kept = new ArrayList<>();
     for (String field : fields(StringHelper.after(uri, "?"))) {
       ofCamel.stream()
           .filter(other -> name(other).equals(name(field)))
           .findFirst()
-          .ifPresent(other -> kept.add(field.contains("=RAW") ? other : field));
+          .ifPresent(
+              other -> {
+                ofCamel.remove(other);
+                kept.add(field.contains("=RAW") ? other : RESERVED.escape(field));
+              });
     }
     return kept.isEmpty() ? null : String.join("&", kept);
   }

@@ -22,6 +22,7 @@ final class RequestMessage {
   final Map<String, Object> headers;
   private final Object body;
   private final Object encoded;
+  private final Object ownQuery;
 
   RequestMessage(Exchange exchange, String key, RequestOptions options) {
     this.exchange = exchange;
@@ -47,6 +48,7 @@ final class RequestMessage {
     }
     encoded = Credential.notReadBy(() -> bodyToSend(options));
     message.setBody(encoded);
+    ownQuery = message.getHeader(Exchange.HTTP_RAW_QUERY);
     Queries.merge(message, options.query());
     headers = new CaseInsensitiveMap(message.getHeaders());
   }
@@ -58,8 +60,7 @@ final class RequestMessage {
             options.method(), message.getHeader(Exchange.HTTP_METHOD, "", String.class));
     String type = message.getHeader(Exchange.CONTENT_TYPE, String.class);
     if (method.equalsIgnoreCase("DELETE")
-        && !OwnBody.isIn(exchange)
-        && !options.deletesWithBody()) {
+        && !Objects.requireNonNullElse(options.deletesWithBody(), OwnBody.isIn(exchange))) {
       return new byte[0];
     }
     if (BodyEncoder.isForm(type) && !method.matches("(?i)GET|HEAD")) {
@@ -75,6 +76,11 @@ final class RequestMessage {
   /** Lets the route's next steps read the response, but keeps it out of the next request. */
   void prepareNextSteps(ObservedRequest observed, Object payload) {
     Message message = exchange.getMessage();
+    // The merged query may have a secret from the URI, which a log step would print.
+    message.removeHeader(Exchange.HTTP_RAW_QUERY);
+    if (ownQuery != null) {
+      message.setHeader(Exchange.HTTP_RAW_QUERY, ownQuery);
+    }
     if (observed.hasBody()) {
       OwnBody.forget(exchange);
     }

@@ -20,7 +20,7 @@ import org.apache.camel.support.EndpointHelper;
  * @param ignoresBody whether the route does not get the response's body, so that its size is no
  *     matter
  * @param allowsAnyKey whether the route says that the request's idempotency keys need no check
- * @param deletesWithBody whether the URI asks Camel to send any body with a DELETE
+ * @param deletesWithBody whether a DELETE has the body, or null if the URI does not say
  */
 record RequestOptions(
     String method,
@@ -29,7 +29,7 @@ record RequestOptions(
     boolean ownClient,
     boolean ignoresBody,
     boolean allowsAnyKey,
-    boolean deletesWithBody,
+    Boolean deletesWithBody,
     List<Integer> finalStatuses) {
 
   static final String FINAL = "finalStatusCodes";
@@ -51,7 +51,7 @@ record RequestOptions(
         OWN_CLIENT.matcher(uri).find(),
         uri.contains("ignoreResponseBody=true"),
         uri.contains(IdempotencyKeys.ALLOW_ANY + "=true"),
-        uri.contains("deleteWithBody=true"),
+        uri.contains("deleteWithBody=") ? uri.contains("deleteWithBody=true") : null,
         finalStatuses(uri));
   }
 

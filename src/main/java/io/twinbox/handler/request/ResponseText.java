@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.twinbox.handler.template.Xml;
 import java.io.IOException;
+import java.io.UnsupportedEncodingException;
 import java.nio.charset.Charset;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
@@ -34,10 +35,16 @@ final class ResponseText {
     ByteString bytes = body.substring(in.hasBOM() ? in.getBOM().length() : 0);
     Charset named =
         in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : ContentType.getCharset(type, null);
-    Charset charset =
-        named != null
-            ? named
-            : Charset.forName(XmlStreamReader.builder().setInputStream(in).get().getEncoding());
+    Charset charset;
+    try {
+      charset =
+          named != null
+              ? named
+              : Charset.forName(XmlStreamReader.builder().setInputStream(in).get().getEncoding());
+    } catch (UnsupportedEncodingException e) {
+      // The request has succeeded. A failure here would count as a lost response, and repeat it.
+      return bytes;
+    }
     boolean hasDeclaration = bytes.startsWith(ByteString.copyFromUtf8("<?xml"));
     // .NET declares UTF-16 in documents that it then sends in UTF-8.
     charset = hasDeclaration && charset.name().startsWith("UTF") ? UTF_8 : charset;

@@ -47,6 +47,13 @@ class ResponseTextTest extends CallRouteFixture {
   }
 
   @Test
+  void aResponseThatDeclaresAnUnknownEncodingStillSucceeds() throws IOException {
+    String xml = "<?xml version=\"1.0\" encoding=\"latin-1\"?><ok/>";
+
+    assertThat(respond("text/xml", xml.getBytes(StandardCharsets.UTF_8), "")).isEqualTo(xml);
+  }
+
+  @Test
   void aBinaryResponseKeepsItsBytes() throws IOException {
     byte[] body = {-1, -2, -4};
 
