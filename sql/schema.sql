@@ -1435,7 +1435,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- produce_refuse_early_start(its_topic text, its_source text, topics text[], event_keys text[], hashes bytea[], watermarks timestamptz[]) RETURNS boolean
 --   Fails if a run would repeat rows because twinbox.produce.from is too early after a rename or its rollback, and otherwise
 --   returns NULL.
---   Defined in V62, V66.
+--   Defined in V62, V66, V70.
 
 -- produce_set_watermark(topic text, source text, watermark timestamptz, reason text) RETURNS timestamptz
 --   Sets the watermark from which the next run of a source reads. Events that have already been emitted are not emitted
@@ -1525,7 +1525,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
 --   Accepts a rename, by recording another allowed value for a setting such as topic.name or twinbox.consumer.
---   Defined in V18, V27, V49, V55.
+--   Defined in V18, V27, V49, V55, V70.
 
 -- twinbox_allow_emit(grantee text) RETURNS void
 --   Lets a database user emit, schedule and cancel events without the role twinbox_emit. Call it as the owner of Twinbox's

@@ -1,4 +1,4 @@
-# Alerts for all topics, for rule_files in prometheus.yml (docs/prometheus.md).
+# Alerts for all topics, for rule_files in prometheus.yml (docs/runbook.md#alert-with-prometheus).
 # Generated from rules.yaml by: mvn test -Dtest=AlertsTest -DexcludedGroups= -Dregenerate
 groups:
   - name: twinbox

@@ -339,7 +339,8 @@ AS $$
   )
   SELECT twinbox_refuse(format(
     'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If this error remains, the query reads older rows too: for a DATE column, set the next midnight, and otherwise exclude the old rows in query.sql%s',
-    topic_name, source, unread, CASE WHEN NOT is_same_data THEN '. Only if that name is still in use beside this one, repeat the run after its next run' END)) IS NULL
+    topic_name, source, unread, CASE WHEN NOT is_same_data THEN '. Only if that name is still in use beside this one, repeat the run after its next run'
+                                     ELSE '. Only if both queries are meant to emit these rows, add a field to the payload that tells their events apart' END)) IS NULL
   FROM earlier
   WHERE EXISTS (SELECT FROM unnest(topics, event_keys, hashes, watermarks) AS row (topic, key, hash, watermark),
                             produce_known(outbox_event_id(coalesce(nullif(topic, its_topic), topic_name), source, key))

@@ -17,7 +17,7 @@ DECLARE
 BEGIN
   IF copies > 0 THEN
     RAISE EXCEPTION 'produce has emitted events again under the name %, and % would apply % of them a second time', its_value, its_user, copies
-      USING HINT = 'Erase these copies first: see docs/add-a-topic.md#change-a-name.';
+      USING HINT = 'Erase these copies first: see docs/change-a-running-system.md#change-a-name.';
   END IF;
   INSERT INTO twinbox_name
   SELECT its_setting, its_user, its_value
@@ -32,7 +32,7 @@ BEGIN
       RAISE EXCEPTION 'The topic % still has scheduled or unpublished events (%), which % would never get under the name %',
         old_name, outbox_count_unpublished(old_name), its_user, its_value
         USING HINT = format('Keep the old name until they are published, or emit them under the new name and discard the old ones. '
-                            '`overview --topic=%s` counts them. See docs/add-a-topic.md#rename-a-topic-that-has-unpublished-events.', old_name);
+                            '`overview --topic=%s` counts them. See docs/change-a-running-system.md#rename-a-topic-that-has-unpublished-events.', old_name);
     END IF;
   ELSIF accepted IS NOT NULL AND its_setting = 'twinbox.consumer' THEN
     -- Link topics that have unpublished events to the consumer's new name. The check for renamed topics above finds them by consumer name, so it

@@ -11,7 +11,7 @@ counted AS (
   GROUP BY state
 )
 SELECT s.n, s.state, c.events, c.stored, s.kind = 'pending' AS pending,
-       CASE WHEN is_unsafe THEN s.next_step || ' A consumer of the topic began later, or would not recognise them by its message key, so a republish could apply them twice. docs/runbook.md#republished-events-and-calls says what to check, and how to deliver them then.'
+       CASE WHEN is_unsafe THEN s.next_step || ' A consumer of the topic began later, or would not recognise them by its message key, so a republish could apply them twice. docs/change-a-running-system.md#republished-events-and-calls says what to check, and how to deliver them then.'
             WHEN s.state = 'published' AND :follows_own_key THEN NULL
             WHEN s.state LIKE 'unread%' AND first_watermark BETWEEN :dated_from AND now() - interval '3 hours'
               THEN s.next_step || format(' The oldest is from %s UTC, %s days ago.', to_char(first_watermark, 'YYYY-MM-DD HH24:MI'), round(extract(EPOCH FROM now() - first_watermark) / 86400, 1))

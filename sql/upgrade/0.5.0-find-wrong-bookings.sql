@@ -1,4 +1,4 @@
--- Lists what defects of 0.5.0 may have booked or charged wrongly. docs/older-upgrades/upgrade-from-0.5.md says how to read each result. It changes nothing.
+-- Lists what defects of 0.5.0 may have booked or charged wrongly. See docs/upgrade.md#check-for-wrong-data. It changes nothing.
 --   psql "$ADMIN_URL" -f sql/upgrade/0.5.0-find-wrong-bookings.sql
 
 \echo '1. Messages that an operator had retried. For automatic retries, search the log of consume.'

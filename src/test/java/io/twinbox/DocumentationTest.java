@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DocumentationTest {
 
   private static final Pattern CODE_OF_FILE =
-      Pattern.compile("\\[`?([^]`]+)`?]\\(([^)]+)\\):\\n\\n```\\w+\\n(.*?)```", Pattern.DOTALL);
+      Pattern.compile("\\[`?([^]`]+)`?]\\(([^)#]+)\\):\\n\\n```\\w+\\n(.*?)```", Pattern.DOTALL);
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]+)(#[^)]*)?\\)");
   private static final Pattern LINK_TO_HEADING =
       Pattern.compile("]\\((?!https?:)([^)#]+\\.md)?#([^)]+)\\)");
@@ -47,7 +47,7 @@ class DocumentationTest {
         "README.md",
         "docs/architecture.md",
         "docs/emit-from-a-service.md",
-        "docs/subscribe-without-twinbox.md"
+        "docs/other-publishers.md"
       })
   void anExcerptMatchesItsFile(Path page) throws IOException {
     List<MatchResult> blocks = matches(CODE_OF_FILE, page);
@@ -111,7 +111,9 @@ class DocumentationTest {
   void everyPageAndHeadingThatTheProductCitesExists(Path folder) throws IOException {
     List<String> broken = new ArrayList<>();
     try (Stream<Path> sources = Files.walk(folder)) {
-      for (Path source : sources.filter(Files::isRegularFile).toList()) {
+      // A migration is frozen. The functions that it has created are also in sql/functions.
+      for (Path source :
+          sources.filter(it -> Files.isRegularFile(it) && !it.startsWith("sql/schema")).toList()) {
         for (MatchResult link : matches(PAGE_IN_A_MESSAGE, source)) {
           Path page = Path.of(link.group(1));
           if (link.group(2) == null
@@ -147,6 +149,34 @@ class DocumentationTest {
                 .filter(page -> !page.equals(index))
                 .map(Path::getFileName)
                 .toList());
+  }
+
+  @Test
+  void theManualStaysShortEnoughToFinish() throws IOException {
+    List<Path> written =
+        documents().stream()
+            .filter(page -> !page.endsWith("commands.md") && !page.endsWith("settings.md"))
+            .toList();
+    String corePath = Files.readString(Path.of("README.md")).split("## The manual")[1];
+    Stream<Path> corePages =
+        corePath
+            .lines()
+            .filter(line -> line.startsWith("|"))
+            .flatMap(row -> LINK.matcher(row).results())
+            .map(link -> Path.of(link.group(1)));
+
+    assertThat(words(written)).isLessThanOrEqualTo(75_000);
+    assertThat(written).filteredOn(page -> !page.startsWith("docs/adr")).hasSizeLessThan(46);
+    assertThat(words(Stream.concat(Stream.of(Path.of("README.md")), corePages).toList()))
+        .isLessThanOrEqualTo(14_000);
+  }
+
+  private static int words(List<Path> pages) throws IOException {
+    int words = 0;
+    for (Path page : pages) {
+      words += Files.readString(page).split("\\s+").length;
+    }
+    return words;
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.twinbox.files.TopicFile;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.operate.Chromium;
 import io.twinbox.testing.Tutorial;
@@ -71,8 +70,11 @@ class TutorialIT {
 
   @Test
   @Order(1)
-  void everyCommandPrintsTheOutputThatTheTutorialShows() throws IOException {
-    follow(Tutorial.steps());
+  void everyCommandPrintsTheOutputThatTheTutorialsShow() throws IOException {
+    assumeTrue(LocalBigQuery.MISSING == null, LocalBigQuery.MISSING);
+    follow(Tutorial.steps(Tutorial.FIRST));
+    stopTheRun();
+    follow(Tutorial.steps(Tutorial.SECOND));
     isFinished = true;
   }
 
@@ -95,22 +97,22 @@ class TutorialIT {
   @Test
   @Order(2)
   void theTutorialsStepsInTheWebConsoleRepairADeadLetter() throws IOException {
-    assertThat(isFinished).as("The commands have passed").isTrue();
+    assumeTrue(isFinished, "The commands have not passed");
     WebDriver browser = Chromium.start();
     try {
-      type(forRugs("twinbox emit"));
+      type(forAThirdCustomer("twinbox emit"));
       // Wait for the summary that `twinbox run` prints once the message's retries are over.
       awaitFromRun("…\nAt the provider: charges … (3), …\n…");
-      type(forRugs("twinbox sql"));
+      type(forAThirdCustomer("twinbox sql"));
 
       browser.get(fromRun("Console +(\\S+)"));
       see(browser, bold("Something needs repair"));
       click(browser, "//a", bold("Failures"));
-      click(browser, "//a", bold("store-line.sql"));
+      click(browser, "//a", bold("store-payment.sql"));
       click(browser, "//button", bold("Replay 1 message"));
       see(browser, bold("This would replay 1 message"));
       see(browser, bold("Reason"));
-      browser.findElement(By.id("twinbox-reason")).sendKeys("Rugs are in stock now");
+      browser.findElement(By.id("twinbox-reason")).sendKeys("Added the customer");
       click(browser, "//*[@role='dialog']//button", bold("Replay 1 message"));
       see(browser, bold("1 applied"));
     } finally {
@@ -118,24 +120,14 @@ class TutorialIT {
     }
   }
 
-  @Test
-  @Order(3)
-  void theBigQueryTutorialEndsWithALedgerThatMatchesItsSource() throws IOException {
-    assumeTrue(LocalBigQuery.MISSING == null, LocalBigQuery.MISSING);
-    stopTheRun();
-    folder = home;
-
-    follow(Tutorial.steps(TopicFile.read(Path.of("docs/tutorial-bigquery.md"))));
-  }
-
-  private static Command forRugs(String start) {
-    for (Step step : Tutorial.steps()) {
-      if (step instanceof Command command && command.line().matches(start + ".*lamp.*")) {
+  private static Command forAThirdCustomer(String start) {
+    for (Step step : Tutorial.steps(Tutorial.SECOND)) {
+      if (step instanceof Command command && command.line().matches(start + ".*cus_2.*")) {
         return new Command(
-            command.line().replace("lamp", "rug").replace("O-2", "O-3"), command.output());
+            command.line().replace("cus_2", "cus_3").replace("I-2", "I-3"), command.output());
       }
     }
-    throw new AssertionError("No %s mentions a lamp".formatted(start));
+    throw new AssertionError("No %s mentions cus_2".formatted(start));
   }
 
   private void type(Command command) throws IOException {
@@ -224,7 +216,7 @@ class TutorialIT {
   }
 
   private static String bold(String text) {
-    assertThat(Tutorial.PAGE).contains("**" + text + "**");
+    assertThat(Tutorial.SECOND).contains("**" + text + "**");
     return text;
   }
 

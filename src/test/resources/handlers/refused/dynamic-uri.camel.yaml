@@ -1,4 +1,4 @@
-# handle.camel.yaml:5: `toD` lets the message choose an endpoint. For a URL, set the header CamelHttpUri before `to` (docs/send-webhooks.md), or CamelHttpPath and CamelHttpQuery for its path and query. For other endpoints, use `choice`.
+# handle.camel.yaml:5: `toD` lets the message choose an endpoint. For a URL, set the header CamelHttpUri before `to` (docs/email-and-webhooks.md#send-webhooks), or CamelHttpPath and CamelHttpQuery for its path and query. For other endpoints, use `choice`.
 - from:
     uri: direct:handle
     steps:

@@ -106,7 +106,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     }
     out()
         .printf(
-            "%nNext, as Twinbox's docs/staging.md describes, fill in both files %s. Then:%n  %s%n",
+            "%nNext, as Twinbox's docs/cloud-run.md#add-a-staging-environment describes, fill in both files %s. Then:%n  %s%n",
             Environment.SETTINGS, TwinboxDev.command("check " + Shell.quote(project)));
     return 0;
   }

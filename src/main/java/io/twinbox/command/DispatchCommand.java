@@ -17,7 +17,7 @@ import picocli.CommandLine.Unmatched;
     description =
         "Publishes the events of the topic TOPIC_NAME from the outbox to Pub/Sub, until you stop it.",
     footer =
-        "It needs no project, and is the same as a start with TWINBOX_ROUTES=dispatch (docs/only-an-outbox.md).")
+        "It needs no project, and is the same as a start with TWINBOX_ROUTES=dispatch (docs/emit-from-a-service.md#use-only-the-outbox).")
 final class DispatchCommand implements Callable<Integer> {
 
   private final Consumer<String[]> application;

@@ -222,7 +222,7 @@ final class OperationCommand implements Callable<Integer> {
 
     if (neverRan) {
       err.printf(
-          "Warning: the %s has never run in this database. If it runs elsewhere or under another name, %s. Check the name and the database (docs/restore.md#two-databases).%n",
+          "Warning: the %s has never run in this database. If it runs elsewhere or under another name, %s. Check the name and the database (docs/restore-special-cases.md#two-databases).%n",
           target.describe(), isPause() ? "it is NOT paused" : "this command has not reached it");
     }
     // A consumer may be paused before its first start. An erase is recorded even if it is repeated.

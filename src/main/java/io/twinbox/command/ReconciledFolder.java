@@ -162,7 +162,7 @@ final class ReconciledFolder implements AutoCloseable {
           && settled.is("receives_all")) {
         readNothing = true;
         notes.add(
-            "Add totals, or run reconcile with both databases (docs/restore.md#two-databases).");
+            "Add totals, or run reconcile with both databases (docs/restore-special-cases.md#two-databases).");
         // Events that carry an outbox_id come from an outbox, where reconcile can find lost ones.
         if (hasOwnKey(settings)) {
           notes.add(

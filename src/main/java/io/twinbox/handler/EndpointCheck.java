@@ -81,7 +81,7 @@ record EndpointCheck(
           Finding.at(
               step,
               "`${...}` is not replaced in a URI",
-              "Set the header CamelHttpPath or CamelHttpQuery before this step. For a whole URL, see docs/send-webhooks.md."));
+              "Set the header CamelHttpPath or CamelHttpQuery before this step. For a whole URL, see docs/email-and-webhooks.md#send-webhooks."));
       return;
     }
     if (component.startsWith("http")

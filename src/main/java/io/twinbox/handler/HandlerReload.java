@@ -128,7 +128,7 @@ class HandlerReload implements CamelContextConfiguration, AutoCloseable {
           "The edited handler has errors. The previous one keeps running.\n{}{}",
           findings.stream().map(Finding::toString).collect(Collectors.joining("\n")),
           waitsForDatabase()
-              ? "\nThe edit is loaded as soon as it fits the database (docs/change-your-tables.md)."
+              ? "\nThe edit is loaded as soon as it fits the database (docs/handlers.md#change-your-own-tables)."
               : "");
       markAsOutdated();
     }

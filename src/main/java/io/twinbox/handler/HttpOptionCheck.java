@@ -38,7 +38,7 @@ final class HttpOptionCheck {
                         step,
                         "`%s` is not an option, so its value would be sent to the service in the URL"
                             .formatted(name),
-                        "Correct its name (docs/connect-to-a-service.md). If the service expects it in the URL, set the query string in the header CamelHttpQuery."));
+                        "Correct its name (docs/write-a-request.md#set-options). If the service expects it in the URL, set the query string in the header CamelHttpQuery."));
     Stream<Finding> incomplete =
         TOGETHER.stream()
             .filter(

@@ -156,7 +156,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
                   step,
                   "The value of %s has characters with a special meaning in this place, so it would not arrive as it is"
                       .formatted(use.group(1)),
-                  "Write ${properties:%s} in a header, in `map` or as an SQL parameter (docs/connect-to-a-service.md#special-characters-in-secrets)."
+                  "Write ${properties:%s} in a header, in `map` or as an SQL parameter (docs/write-a-request.md#special-characters-in-secrets)."
                       .formatted(use.group(2))));
         }
       }

@@ -50,7 +50,7 @@ final class StepCheck {
       "is not needed: the handler already runs in the transaction that records the message key. Remove it and keep its steps.";
   private static final String DYNAMIC =
       "lets the message choose an endpoint. For a URL, set the header CamelHttpUri before `to`"
-          + " (docs/send-webhooks.md), or CamelHttpPath and CamelHttpQuery for its path and query. For other endpoints, use `choice`.";
+          + " (docs/email-and-webhooks.md#send-webhooks), or CamelHttpPath and CamelHttpQuery for its path and query. For other endpoints, use `choice`.";
 
   private static final String LIST_OF_ENDPOINTS =
       "finds its endpoints only when it runs, so they cannot be checked. Write a `to` step for each, in a `choice` if they depend on the message.";

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 
-/** Checks what Twinbox assumes about BigQuery and Pub/Sub. See docs/check-google-cloud.md. */
+/**
+ * Checks what Twinbox assumes about BigQuery and Pub/Sub. See
+ * docs/cloud-run.md#check-twinboxs-assumptions.
+ */
 public final class GoogleAssumptions {
 
   /** How many rows to read, how long to wait for messages and pings, and how long to hold one. */
@@ -33,7 +36,7 @@ public final class GoogleAssumptions {
       Options options = Options.parse(System.getenv(), arguments);
       System.exit(new GoogleAssumptions(options, REAL, System.out).run());
     } catch (IllegalArgumentException e) {
-      System.err.println(e.getMessage() + " See docs/check-google-cloud.md.");
+      System.err.println(e.getMessage() + " See docs/cloud-run.md#check-twinboxs-assumptions.");
       System.exit(2);
     }
   }

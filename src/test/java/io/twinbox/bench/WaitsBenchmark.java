@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Compares how long a developer waits for two unpacked archives, in turns. The arguments are OLD
- * NEW SCENARIO ROUNDS [FOLDERS], and docs/benchmarks.md lists the scenarios. The processor time is
- * that of the whole Linux machine, so that it includes PostgreSQL.
+ * NEW SCENARIO ROUNDS [FOLDERS], and README.md lists the scenarios. The processor time is that of
+ * the whole Linux machine, so that it includes PostgreSQL.
  */
 public final class WaitsBenchmark {
 

@@ -135,8 +135,8 @@ class CancelTest extends HeldDatabaseTestBase {
   void theDocumentedSqlCannotRescheduleAReminderThatWasAlreadyEmitted() {
     neverRestored();
     jdbc.execute("CREATE TABLE invoice AS SELECT 'INV-7' AS invoice_id, 1 AS reminder_revision");
-    jdbc.execute(Manual.block("schedule", "Schedule an event", "sql"));
-    String move = Manual.block("schedule", "Move an event", "sql");
+    jdbc.execute(Manual.block("emit-from-a-service", "Schedule an event", "sql"));
+    String move = Manual.block("emit-from-a-service", "Move an event", "sql");
 
     assertThat(jdbc.queryForList(move)).hasSize(1);
     assertThat(jdbc.queryForList(move)).hasSize(1);
@@ -156,12 +156,12 @@ class CancelTest extends HeldDatabaseTestBase {
   void theDocumentedSqlChangesNothingBeforeTheReminderIsScheduled() {
     neverRestored();
     jdbc.execute("CREATE TABLE invoice AS SELECT 'INV-7' AS invoice_id, 1 AS reminder_revision");
-    String move = Manual.block("schedule", "Move an event", "sql");
+    String move = Manual.block("emit-from-a-service", "Move an event", "sql");
 
     assertThat(jdbc.queryForList(move)).isEmpty();
     assertThat(count("invoice WHERE reminder_revision = 1")).isOne();
 
-    jdbc.execute(Manual.block("schedule", "Schedule an event", "sql"));
+    jdbc.execute(Manual.block("emit-from-a-service", "Schedule an event", "sql"));
     assertThat(jdbc.queryForList(move)).hasSize(1);
     assertThat(jdbc.queryForList("SELECT event_key FROM pubsub_outbox_scheduled", String.class))
         .containsExactly("INV-7/reminder-2");
@@ -172,8 +172,8 @@ class CancelTest extends HeldDatabaseTestBase {
   void concurrentMovesWithTheDocumentedSqlLeaveOneReminder() throws SQLException {
     neverRestored();
     jdbc.execute("CREATE TABLE invoice AS SELECT 'INV-7' AS invoice_id, 1 AS reminder_revision");
-    jdbc.execute(Manual.block("schedule", "Schedule an event", "sql"));
-    String move = Manual.block("schedule", "Move an event", "sql");
+    jdbc.execute(Manual.block("emit-from-a-service", "Schedule an event", "sql"));
+    String move = Manual.block("emit-from-a-service", "Move an event", "sql");
 
     try (Connection first = begin("READ COMMITTED")) {
       query(first, move);

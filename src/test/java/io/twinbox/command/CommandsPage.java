@@ -29,7 +29,7 @@ final class CommandsPage {
 
       - Commands read the same [settings](settings.md) as Twinbox's other processes. Use `--topic` or `--consumer` to [select what a command works on](operate.md#select-a-topic-or-a-consumer).
       - A command that is marked **archive only** is in the archive and in `twinbox-dev.jar`, but not in the image or `twinbox.jar`.
-      - A command that is marked **operation** also has a form in [the console](console.md).
+      - A command that is marked **operation** also has a form in [the console](operate.md#open-the-console).
       - Write a time as `2026-01-31T09:00:00Z`, or as a date such as `2026-01-31`. A time without an offset is in UTC.
       - The output is at most 120 characters wide, unless you set the environment variable `COLUMNS`.
 

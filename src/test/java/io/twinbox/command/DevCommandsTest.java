@@ -146,24 +146,11 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void theProjectOfTheTutorialPassesItsCheckAndItsTests() throws IOException {
-    for (Tutorial.Step step : Tutorial.steps()) {
-      String line = step instanceof Tutorial.Command command ? command.line() : "";
-      if (step instanceof Tutorial.Edit edit) {
-        edit.applyTo(project);
-      } else if (line.startsWith("twinbox init ")) {
-        run(0, line.replace("twinbox init shop", "init DIR"));
-      } else if (line.startsWith("twinbox add ")) {
-        run(0, line.replace("twinbox add", "add --project DIR"));
-      } else if (line.startsWith("rm ")) {
-        Files.delete(project.resolve(line.substring(3)));
-      } else if (line.equals("twinbox check --fix")) {
-        run(0, "check DIR --fix");
-      }
-    }
+  void theProjectOfTheTutorialsPassesItsCheckAndItsTests() throws IOException {
+    Tutorial.writeProject(Tutorial.FIRST + Tutorial.SECOND, project);
 
-    assertThat(run(0, "check DIR")).doesNotContain("warning");
-    assertThat(run(0, "test --strict DIR")).endsWith("\n3 passed\n");
+    run(0, "check --strict DIR");
+    assertThat(run(0, "test --strict DIR")).endsWith("\n5 passed\n");
   }
 
   @Test

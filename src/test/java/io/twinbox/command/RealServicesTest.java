@@ -39,7 +39,7 @@ import org.springframework.util.StringUtils;
 @ExtendWith(OutputCaptureExtension.class)
 class RealServicesTest extends CommandTestBase {
 
-  private static final String PAGE = "connect-to-a-service";
+  private static final String PAGE = "write-a-request";
   private static final String SEND = "- to: '{{provider.url}}/hooks%s'\n";
 
   private final LocalProvider service = new LocalProvider(0);

@@ -60,9 +60,7 @@ class ReferenceTest {
       known.add(setting);
       known.add(setting.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"));
     }
-    String manual =
-        (readAll("docs", ".md") + read("README.md") + read("SECURITY.md"))
-            .replace(read("docs/older-upgrades/upgrade-from-0.1.md"), "");
+    String manual = readAll("docs", ".md") + read("README.md") + read("SECURITY.md");
     // Match the names of settings, but not packages (io.twinbox.call), paths (k8s/twinbox.json) or
     // labels (twinbox.io/topic).
     String setting = "(?<![\\w./-])(twinbox(?:\\.[a-z_-]++)++(?!/)|TWINBOX_[A-Z_]+)";
@@ -72,7 +70,7 @@ class ReferenceTest {
   @Test
   void theDefaultsInTheManualAreThoseOfTheProgram() throws IOException {
     Properties settings = settings();
-    String table = section("docs/configure.md", "Settings to review before production");
+    String table = section("docs/start-a-project.md", "Settings to review before production");
     for (String setting : find(FIRST_COLUMN, table)) {
       String value = settings.getProperty(setting);
       assertThat(value).as(setting).isNotNull();

@@ -15,7 +15,7 @@ final class SettingsPage {
 
       Write a setting into the `topic.properties` of a topic or a consumer, or set its environment variable, which overrides the file. Durations need a unit, as in `500ms`, `30s`, `15m`, `1h` or `7d`.
 
-      [Configure](configure.md) says which settings you have to choose. Your routes can also have settings of their own, such as `provider.url` for [a call](call-an-external-service.md).
+      [Start a project](start-a-project.md#what-you-have-to-choose) says which settings you have to choose. Your routes can also have settings of their own, such as `provider.url` for [a call](call-an-external-service.md).
 
       """;
 

@@ -46,7 +46,7 @@ class AlertsTest extends TwinboxTest {
 
   private static String plainRules() throws IOException {
     return """
-        # Alerts for all topics, for rule_files in prometheus.yml (docs/prometheus.md).
+        # Alerts for all topics, for rule_files in prometheus.yml (docs/runbook.md#alert-with-prometheus).
         # Generated from rules.yaml by: %s
         """
             .formatted(REGENERATE)

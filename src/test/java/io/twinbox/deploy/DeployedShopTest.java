@@ -12,7 +12,6 @@ import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.pubsub.LocalPubSub;
 import io.twinbox.testing.Patience;
-import io.twinbox.testing.Tutorial;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,23 +71,23 @@ class DeployedShopTest {
   }
 
   @Test
-  void theProjectOfTheTutorialAppliesItsFirstEvent() throws IOException {
-    Path project = Files.createDirectory(folder.resolve("tutorial"));
-    Tutorial.writeProject(project);
+  void aNewProjectAppliesItsFirstEvent() throws IOException {
+    Path project = folder.resolve("new");
+    Commands.line(new MockEnvironment(), settings -> {}, new TwinboxDev())
+        .execute("init", project.toString(), "--topic=orders", "--consumer=warehouse");
     JdbcTemplate admin = deploy(project.resolve("deploy"));
 
     admin.execute(
         """
-        INSERT INTO stock VALUES ('chair', 10);
-        SELECT outbox_put('orders', attributes => '{"type": "order.placed"}', payload =>
-          '{"order_id": "O-1", "sku": "chair", "quantity": 2, "total": "119.50", "customer_id": "cus_1", "payment_method": "pm_card_visa"}')
+        SELECT outbox_put('orders', '{"id": "A-1", "amount": "12.50"}', attributes => '{"type": "created"}')
         """);
 
-    String effect = "SELECT reserved || ' ' || total FROM stock, payment";
+    String effect = "SELECT id || ' ' || amount FROM warehouse_orders";
     await()
         .atMost(Patience.LIMIT)
         .untilAsserted(
-            () -> assertThat(admin.queryForList(effect, String.class)).containsExactly("2 119.50"));
+            () ->
+                assertThat(admin.queryForList(effect, String.class)).containsExactly("A-1 12.50"));
   }
 
   private JdbcTemplate deploy(Path deploy) throws IOException {

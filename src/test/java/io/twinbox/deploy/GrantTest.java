@@ -139,9 +139,9 @@ class GrantTest {
     postgres.assumePgDump();
     deployToItsOwnSchema("parcels");
 
-    shell("parcels", Manual.blockWith("backups", "pg_dump $ADMIN_URL"));
+    shell("parcels", Manual.blockWith("restore-special-cases", "pg_dump $ADMIN_URL"));
     createDatabaseAsAdministrator();
-    shell("parcels", Manual.blockWith("backups", "pg_restore --dbname"));
+    shell("parcels", Manual.blockWith("restore-special-cases", "pg_restore --dbname"));
     run(0, GRANT);
 
     admin.execute("SELECT outbox_put('parcels', '{}')");
@@ -171,7 +171,8 @@ class GrantTest {
 
   /** Runs the manual's commands as a member of the topic's user for migrations. */
   private void shell(String topic, String commands) {
-    String actAsOwner = Manual.blockWith("backups", "OWNER=").replace("orders", topic);
+    String actAsOwner =
+        Manual.blockWith("restore-special-cases", "OWNER=").replace("orders", topic);
     assertThat(
             postgres.shell(project, "PROJECT=shop-1 ADMIN_URL=twinbox\n" + actAsOwner + commands))
         .doesNotContainIgnoringCase("error");

@@ -27,7 +27,7 @@ class SampleRowsTest {
 
   @BeforeEach
   void runTheProject() throws IOException {
-    Tutorial.writeProject(Files.readString(Path.of("docs/tutorial-bigquery.md")), project);
+    Tutorial.writeProject(Tutorial.FIRST, project);
     rows = Files.readString(project.resolve(CSV));
     run = new EditedRun(project);
   }

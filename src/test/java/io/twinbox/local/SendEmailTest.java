@@ -18,10 +18,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.core.io.UrlResource;
 
-/** Tests that docs/send-email.md agrees with the billing example and the email stand-in. */
+/**
+ * Tests that docs/email-and-webhooks.md#send-e-mail agrees with the billing example and the email
+ * stand-in.
+ */
 class SendEmailTest {
 
-  private static final String PAGE = TopicFile.read(Path.of("docs/send-email.md"));
+  private static final String PAGE = TopicFile.read(Path.of("docs/email-and-webhooks.md"));
   private static final Path EXAMPLE = Path.of("examples/billing/topics/invoices");
 
   @Test

@@ -61,7 +61,7 @@ class LoginSettingsTest {
   void theVariablesInTheManualConfigureAValidGoogleOauthClient() throws IOException {
     Map<String, Object> variables = new HashMap<>(Map.of("LOGIN_CLIENT_SECRET", "hush"));
     Pattern.compile("- (SPRING_SECURITY_\\w+)=(.*)")
-        .matcher(Files.readString(Path.of("docs/operate-kubernetes.md")))
+        .matcher(Files.readString(Path.of("docs/deploy.md")))
         .results()
         .forEach(line -> variables.put(line.group(1), line.group(2)));
     MockEnvironment environment = new MockEnvironment();

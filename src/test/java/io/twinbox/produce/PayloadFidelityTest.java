@@ -10,7 +10,7 @@ import java.util.TimeZone;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/payload-encoding.md} describes the encodings. */
+/** {@code docs/query.md#payload-encoding} describes the encodings. */
 class PayloadFidelityTest extends ProduceFixture {
 
   private static final Map<String, String> ENCODINGS = new LinkedHashMap<>();

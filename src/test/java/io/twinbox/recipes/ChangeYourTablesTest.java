@@ -22,7 +22,7 @@ import org.springframework.mock.env.MockEnvironment;
 class ChangeYourTablesTest extends TwinboxTest {
 
   private static String block(String heading, String language) {
-    return Manual.block("change-your-tables", heading, language);
+    return Manual.block("handlers", heading, language);
   }
 
   private static void twinbox(String... arguments) {

@@ -7,7 +7,7 @@ import java.util.UUID;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The example subscriber that docs/subscribe-without-twinbox.md shows. */
+/** The example subscriber that docs/other-publishers.md#subscribe-without-twinbox shows. */
 record LoyaltySubscriber(JdbcTemplate jdbc, TransactionTemplate transaction)
     implements MessageReceiver {
 

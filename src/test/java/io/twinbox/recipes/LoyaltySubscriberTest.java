@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests the example in docs/subscribe-without-twinbox.md with Google's Pub/Sub client. */
+/**
+ * Tests the example in docs/other-publishers.md#subscribe-without-twinbox with Google's Pub/Sub
+ * client.
+ */
 @Tag("slow")
 class LoyaltySubscriberTest extends TwinboxTest {
 
@@ -28,8 +31,7 @@ class LoyaltySubscriberTest extends TwinboxTest {
 
   @BeforeEach
   void subscribe() {
-    jdbc.execute(
-        Manual.block("subscribe-without-twinbox", "Skip duplicates in your transaction", "sql"));
+    jdbc.execute(Manual.block("other-publishers", "Skip duplicates in your transaction", "sql"));
     jdbc.execute("CREATE TABLE points (order_id text, points int)");
     createTopicAndSubscription();
     TransactionTemplate transaction =

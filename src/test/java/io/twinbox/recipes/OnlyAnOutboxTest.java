@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Runs every code block of docs/only-an-outbox.md, without a superuser. */
+/**
+ * Runs every code block of docs/emit-from-a-service.md#use-only-the-outbox, without a superuser.
+ */
 @Tag("slow")
 class OnlyAnOutboxTest {
 
@@ -55,7 +57,7 @@ class OnlyAnOutboxTest {
   @Test
   void aServicePublishesBytesToTwoTopicsAndOnlyAnEventKeyMakesARetrySafe() {
     awaitLog(start(START), "runs dispatch to the topic orders");
-    shop.execute(sql("Give your service access"));
+    shop.execute(sql("Let your service insert"));
 
     service.execute(sql("Insert an event").replace("COMMIT", "ROLLBACK"));
     service.execute(sql("Insert an event").repeat(2));
@@ -82,7 +84,7 @@ class OnlyAnOutboxTest {
     assertThat(refused.output()).contains("public.pubsub_outbox exists already", SCHEMA);
 
     awaitLog(start("Delete old payloads"), "runs dispatch to the topic orders, maintain");
-    shop.execute(sql("Give your service access"));
+    shop.execute(sql("Let your service insert"));
     service.execute(sql("Insert an event") + sql("Retry safely"));
 
     eventually().until(() -> published("orders").containsAll(List.of(FIRST_ORDER, SECOND_ORDER)));
@@ -102,11 +104,11 @@ class OnlyAnOutboxTest {
   }
 
   private static String sql(String heading) {
-    return Manual.block("only-an-outbox", heading, "sql");
+    return Manual.block("emit-from-a-service", heading, "sql");
   }
 
   private static String exports() {
-    return Manual.block("only-an-outbox", START, "sh").replaceFirst("TOPIC_NAME.*", "");
+    return Manual.block("emit-from-a-service", START, "sh").replaceFirst("TOPIC_NAME.*", "");
   }
 
   private TwinboxProcess start(String heading) {
@@ -115,7 +117,7 @@ class OnlyAnOutboxTest {
 
   /** Runs the exports and then the command under this heading, in a shell. */
   private TwinboxProcess start(String heading, String exports) {
-    String command = Manual.block("only-an-outbox", heading, "sh").replaceAll("export .*", "");
+    String command = Manual.block("emit-from-a-service", heading, "sh").replaceAll("export .*", "");
     String script =
         (exports + command)
             .replace("db.example.com:5432", postgres.address())

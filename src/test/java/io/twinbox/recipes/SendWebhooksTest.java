@@ -27,7 +27,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Tests the example in docs/send-webhooks.md against local mock webhook receivers. */
+/**
+ * Tests the example in docs/email-and-webhooks.md#send-webhooks against local mock webhook
+ * receivers.
+ */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class SendWebhooksTest extends TwinboxTest {
@@ -38,7 +41,7 @@ class SendWebhooksTest extends TwinboxTest {
   @AutoClose private final LocalProvider refusing = new LocalProvider(0);
 
   private static String block(String heading, String language) {
-    return Manual.block("send-webhooks", heading, language);
+    return Manual.block("email-and-webhooks", heading, language);
   }
 
   @BeforeEach

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import com.google.pubsub.v1.Subscription;
-import io.twinbox.files.TopicFile;
 import io.twinbox.local.pubsub.LocalPubSub;
 import io.twinbox.testing.ManagedPostgres;
 import io.twinbox.testing.Manual;
@@ -21,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Runs the database commands and uses the settings of docs/serve.md and docs/backups.md. */
+/**
+ * Runs the database commands and uses the settings of docs/serve.md and
+ * docs/restore-special-cases.md.
+ */
 @Tag("slow")
 class ServeManualTest {
 
@@ -34,8 +36,8 @@ class ServeManualTest {
   void createProjectAndDatabase() throws IOException {
     postgres.assumePsql();
     Tutorial.writeProject(
-        TopicFile.read(Path.of("docs/tutorial-bigquery.md"))
-            + "```console\n$ %s```\n".formatted(Manual.blockWith("add-a-topic", "twinbox add")),
+        Tutorial.FIRST
+            + "```console\n$ %s```\n".formatted(Manual.blockWith("start-a-project", "twinbox add")),
         root);
     createTopic("usage", "usage-ledger");
     createTopic("payments", "payments-cashbook");
@@ -153,7 +155,7 @@ class ServeManualTest {
       assertTheApplicationCanOnlyEmit(service);
     }
 
-    assertThat(run("backups", "metering_2")).isEmpty();
+    assertThat(run("restore-special-cases", "metering_2")).isEmpty();
     assertTheCopyWorks("metering_2");
 
     String withoutOwners =
@@ -161,7 +163,8 @@ class ServeManualTest {
     assertThat(postgres.shell(root, withoutOwners)).isEmpty();
     assertThat(migrate("metering_3", 1)).contains("Twinbox's tables are in the schema events");
     String repair =
-        "ADMIN_URL=metering_3 OWNER=twinbox\n" + Manual.blockWith("backups", "REASSIGN");
+        "ADMIN_URL=metering_3 OWNER=twinbox\n"
+            + Manual.blockWith("restore-special-cases", "REASSIGN");
     assertThat(postgres.shell(root, repair)).doesNotContainIgnoringCase("error");
     assertTheCopyWorks("metering_3");
   }

@@ -97,7 +97,9 @@ public final class ManagedPostgres implements AutoCloseable {
     assumeTrue(shell(Path.of("."), "psql --version").isEmpty(), "psql is not installed");
   }
 
-  /** A newer pg_restore works only from PostgreSQL 17 on, as docs/backups.md explains. */
+  /**
+   * A newer pg_restore works only from PostgreSQL 17 on, as docs/restore-special-cases.md explains.
+   */
   public void assumePgDump() {
     int server = superuser("postgres").queryForObject("SHOW server_version_num", int.class) / 10000;
     String check =

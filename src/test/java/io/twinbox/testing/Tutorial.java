@@ -19,7 +19,8 @@ import org.springframework.mock.env.MockEnvironment;
 /** Parses a tutorial into steps. The language of each code block determines the kind of step. */
 public final class Tutorial {
 
-  public static final String PAGE = TopicFile.read(Path.of("docs/tutorial.md"));
+  public static final String FIRST = TopicFile.read(Path.of("docs/tutorial-bigquery.md"));
+  public static final String SECOND = TopicFile.read(Path.of("docs/tutorial.md"));
 
   private static final Pattern BLOCK = Pattern.compile("(?ms)(.*?)^```(\\w*)\n(.*?)^```\n");
   private static final Pattern COMMAND = Pattern.compile("(?m)^\\$ (.*)\n((?:(?!\\$ ).*\n)*)");
@@ -60,10 +61,6 @@ public final class Tutorial {
 
   private Tutorial() {}
 
-  public static void writeProject(Path project) throws IOException {
-    writeProject(PAGE, project);
-  }
-
   public static void writeProject(String page, Path project) throws IOException {
     for (Step step : steps(page)) {
       String line = step instanceof Command command ? command.line() : "";
@@ -73,20 +70,15 @@ public final class Tutorial {
         for (String file : line.substring(3).split(" ", -1)) {
           Files.delete(project.resolve(file));
         }
-      } else if (line.matches("twinbox (init .*|add .*|check --fix)")) {
+      } else if (line.matches("twinbox (init|add) .*")) {
         String command =
             line.replace("twinbox ", "")
                 .replaceFirst("^init \\w+", Matcher.quoteReplacement("init " + project))
-                .replaceFirst("^add", "add --project " + project)
-                .replace("--fix", "--fix " + project);
+                .replaceFirst("^add", "add --project " + project);
         Commands.line(new MockEnvironment(), settings -> {}, new TwinboxDev())
             .execute(command.split(" "));
       }
     }
-  }
-
-  public static List<Step> steps() {
-    return steps(PAGE);
   }
 
   public static List<Step> steps(String page) {

@@ -31,7 +31,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 public final class EnvironmentCheck {
 
   private static final String SHARING_REMEDY =
-      "Do not share this between environments (docs/staging.md). If you have to, put the comment `# shared on purpose` above it.";
+      "Do not share this between environments (docs/cloud-run.md#add-a-staging-environment). If you have to, put the comment `# shared on purpose` above it.";
 
   /** Two environments can have the same mistake. */
   private final Set<Finding> mistakes = new LinkedHashSet<>();

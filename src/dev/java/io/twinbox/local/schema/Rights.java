@@ -36,7 +36,7 @@ final class Rights {
       SqlResources.read("io/twinbox/local/schema/lacking-rights.sql");
   private static final String ROLES = SqlResources.read("sql/schema/R__roles.sql");
   private static final String NO_REPAIRS =
-      "Do not grant Twinbox's repairs to a handler, because they act on every topic. A handler may call outbox_put, outbox_schedule and outbox_cancel (docs/schedule.md).";
+      "Do not grant Twinbox's repairs to a handler, because they act on every topic. A handler may call outbox_put, outbox_schedule and outbox_cancel (docs/emit-from-a-service.md#schedule-an-event).";
   private static final Pattern TWINBOX_ROLE = Pattern.compile("'(twinbox_\\w+)'");
 
   private record Right(String privilege, String object, boolean isRepair) {}

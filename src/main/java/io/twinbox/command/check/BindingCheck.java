@@ -61,7 +61,7 @@ public final class BindingCheck {
 
   private static Map<Class<?>, String> findSettingsClasses() {
     Map<Class<?>, String> holders = new LinkedHashMap<>();
-    // Also check the connection pool's settings, because docs/configure.md tells users about one.
+    // Also check the connection pool's settings, because the manual tells users about some.
     holders.put(HikariConfig.class, "spring.datasource.hikari");
     var scanner = new ClassPathScanningCandidateComponentProvider(false);
     scanner.addIncludeFilter(new AnnotationTypeFilter(ConfigurationProperties.class));

@@ -33,7 +33,7 @@ public final class ConnectionsCheck {
       notes.accept(
           new Finding(
               problem(needed, Connections.DEFAULT),
-              "If you use serve, pass --connections=%d or more (docs/capacity.md#one-service)."
+              "If you use serve, pass --connections=%d or more (docs/benchmarks.md#one-service)."
                   .formatted(needed)));
     }
     return List.of();
@@ -61,7 +61,7 @@ public final class ConnectionsCheck {
                   file.toString(),
                   1,
                   problem(needed, Integer.parseInt(limit)),
-                  "Set `connections = %d` or more. During a rollout, the database needs twice as many (docs/capacity.md#one-service)."
+                  "Set `connections = %d` or more. During a rollout, the database needs twice as many (docs/benchmarks.md#one-service)."
                       .formatted(needed)))
           .filter(finding -> needed > Integer.parseInt(limit));
     } catch (StartupException e) {

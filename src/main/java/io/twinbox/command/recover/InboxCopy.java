@@ -125,7 +125,7 @@ public final class InboxCopy {
       spec.commandLine()
           .getErr()
           .printf(
-              "Warning: this outbox has never had an event of the topic %s. If they are in another database, see docs/restore.md#two-databases.%n",
+              "Warning: this outbox has never had an event of the topic %s. If they are in another database, see docs/restore-special-cases.md#two-databases.%n",
               parameters.getValue("topic"));
     }
   }

@@ -110,7 +110,7 @@ public final class InboxRestoreCommand implements Callable<Integer> {
           && KeyProperties.OUTBOX_ID.equals(parameters.getValue("key_parts"))
           && RecordedConsumer.in(inbox).stream().anyMatch(it -> it.name().equals(consumer))) {
         throw new IllegalStateException(
-            "The outbox of %s is not here, so no lost event can be found. Connect to both databases (docs/restore.md#two-databases). If its events come from other publishers, run restore and resume instead."
+            "The outbox of %s is not here, so no lost event can be found. Connect to both databases (docs/restore-special-cases.md#two-databases). If its events come from other publishers, run restore and resume instead."
                 .formatted(topic));
       }
       copy.warnIfEmpty(outbox.connection(), parameters);

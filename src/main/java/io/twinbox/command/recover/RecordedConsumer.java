@@ -56,7 +56,7 @@ record RecordedConsumer(
     }
     RestoredDatabase outbox = own.findOutbox(topic, other);
     if (outbox == null) {
-      return "the outbox of %s is not in this database. If it is in another one, its command needs both (docs/restore.md#two-databases)"
+      return "the outbox of %s is not in this database. If it is in another one, its command needs both (docs/restore-special-cases.md#two-databases)"
           .formatted(topic);
     }
     Databases databases =

@@ -31,7 +31,7 @@ final class RestoreAdvice {
         "Repeat the backfills, discards, erasures and pauses that were made after the backup. To list them, run this in the old database:%n  SELECT at, action, name, coalesce(keys, ids), reason FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
     steps.add(
-        "If you use outbox_cancel, repeat the cancellations with outbox-discard (docs/restore.md#cancelled-events). To list them, run this in the old database:%n  SELECT topic_name, id, event_key FROM pubsub_outbox WHERE is_cancelled AND created_at > '%s' ORDER BY seq;"
+        "If you use outbox_cancel, repeat the cancellations with outbox-discard (docs/restore-special-cases.md#cancelled-events). To list them, run this in the old database:%n  SELECT topic_name, id, event_key FROM pubsub_outbox WHERE is_cancelled AND created_at > '%s' ORDER BY seq;"
             // Start an hour before the backup, to include cancellations that had not committed yet
             // when it was taken. Repeating a cancellation does no harm.
             .formatted(backup.minus(1, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS)));
@@ -45,7 +45,7 @@ final class RestoreAdvice {
                 LostEvents.statement("unfinished-backfills"),
                 Map.of("backup", database.backup().toString()))) {
       steps.add(
-          "A backfill is unfinished in this database, so its remaining rows are missing. Unless you had stopped it for good before the backup, run it again, with its other options. If the hold has ended, first read docs/restore.md#you-find-more-lost-events-after-step-4:%n  %s backfill %s --from=%s --until=%s"
+          "A backfill is unfinished in this database, so its remaining rows are missing. Unless you had stopped it for good before the backup, run it again, with its other options. If the hold has ended, first read docs/restore-special-cases.md#you-find-more-lost-events-after-step-4:%n  %s backfill %s --from=%s --until=%s"
               .formatted(
                   PROGRAM,
                   new Selection((String) row.get("topic_name"), null, (String) row.get("source")),
@@ -98,7 +98,7 @@ final class RestoreAdvice {
     for (Map<String, Object> row :
         database.jdbc().queryForList(LostEvents.statement("scheduled"), Map.of())) {
       steps.add(
-          "Scheduled events of %s that may have been emitted before: %,d. Each of their calls becomes a dead letter when it is due, and the last is due at %s. Run doubts whenever you get such a dead letter. If their handlers schedule further events, each such chain stays in doubt up to and including its first event that is due after %s. That time moves if a call turns out to have been made, or if a message waits for more than a day (docs/restore.md#scheduled-events)."
+          "Scheduled events of %s that may have been emitted before: %,d. Each of their calls becomes a dead letter when it is due, and the last is due at %s. Run doubts whenever you get such a dead letter. If their handlers schedule further events, each such chain stays in doubt up to and including its first event that is due after %s. That time moves if a call turns out to have been made, or if a message waits for more than a day (docs/restore-special-cases.md#scheduled-events)."
               .formatted(
                   row.get("topic_name"),
                   (Long) row.get("events"),
@@ -115,7 +115,7 @@ final class RestoreAdvice {
         "Check each consumer, in its folder or, in Kubernetes, its maintain pod:%n  %s reconcile --from=%s --final"
             .formatted(PROGRAM, from.truncatedTo(ChronoUnit.SECONDS)));
     steps.add(
-        "If a topic reads from BigQuery, also reconcile the whole topic, to find older rows that were emitted after the backup. Leave out --from or, if there was a backfill, use the start of its range. Rows of that range that are listed as \"before the start\" are missing too. Before you backfill any, read docs/restore.md#you-find-more-lost-events-after-step-4.");
+        "If a topic reads from BigQuery, also reconcile the whole topic, to find older rows that were emitted after the backup. Leave out --from or, if there was a backfill, use the start of its range. Rows of that range that are listed as \"before the start\" are missing too. Before you backfill any, read docs/restore-special-cases.md#you-find-more-lost-events-after-step-4.");
   }
 
   void print(PrintWriter out) {

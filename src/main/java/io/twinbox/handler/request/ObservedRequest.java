@@ -38,7 +38,7 @@ public final class ObservedRequest {
   public static final String NAME = "transfer";
 
   private static final String BASIC_ADVICE =
-      ". If the client id and the secret are right, add the option oauth2BodyAuthentication=true (docs/connect-to-a-service.md#oauth2)";
+      ". If the client id and the secret are right, add the option oauth2BodyAuthentication=true (docs/write-a-request.md#oauth2)";
 
   /** Tokens reserve no memory, because other calls wait for them. So they have a low limit. */
   private static final DataSize MAX_TOKEN_RESPONSE = DataSize.ofKilobytes(256);

@@ -82,7 +82,7 @@ final class WatchedClient extends HttpComponent {
     } else if (bundle != null && bundles != null && uri.startsWith("https")) {
       throw new StartupException(
           "The SSL bundle %s is not defined".formatted(bundle),
-          "Set the variables that begin with %s_ (docs/connect-to-a-service.md)."
+          "Set the variables that begin with %s_ (docs/write-a-request.md#give-each-consumer-its-own-secrets)."
               .formatted(SettingNames.variable("spring.ssl.bundle.pem." + bundle)));
     }
     // RequestMessage empties the body of a DELETE, unless a step has set it.

@@ -141,7 +141,7 @@ class ExportFileTest {
         new ProcessBuilder("bash", "-c", "command -v jq").start().waitFor() == 0,
         "jq is not installed");
     String since =
-        Manual.block("restore-calls", "Find a call at Stripe", "bash")
+        Manual.block("restore-special-cases", "Find a call at Stripe", "bash")
             .lines()
             .filter(line -> line.startsWith("since="))
             .findAny()

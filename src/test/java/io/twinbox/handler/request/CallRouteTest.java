@@ -401,7 +401,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   private static String oauth2() {
-    return Manual.block("connect-to-a-service", "OAuth2", "");
+    return Manual.block("write-a-request", "OAuth2", "");
   }
 
   @Test

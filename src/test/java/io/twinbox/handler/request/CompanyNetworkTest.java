@@ -37,7 +37,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 @Tag("slow")
 class CompanyNetworkTest extends TwinboxTest {
 
-  private static final String PAGE = "connect-to-a-service";
+  private static final String PAGE = "write-a-request";
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<String> paths = new CopyOnWriteArrayList<>();

@@ -81,7 +81,7 @@ class RandomSecretsTest extends CallRouteFixture {
   }
 
   static Stream<String> recipes() {
-    String oauth2 = CHARGE + Manual.block("connect-to-a-service", "OAuth2", "");
+    String oauth2 = CHARGE + Manual.block("write-a-request", "OAuth2", "");
     String basic =
         recipe(
             "?authMethod=Basic&authenticationPreemptive=true&authUsername=shop&authPassword=RAW({{provider.password}})");
@@ -210,9 +210,7 @@ class RandomSecretsTest extends CallRouteFixture {
   @Test
   void aPercentEncodedOAuth2SecretIsNotEncodedTwice() throws Exception {
     send(
-        CHARGE
-            + Manual.block("connect-to-a-service", "OAuth2", "")
-            + "&oauth2BodyAuthentication=true",
+        CHARGE + Manual.block("write-a-request", "OAuth2", "") + "&oauth2BodyAuthentication=true",
         "a%2Bb");
 
     assertThat(received()).contains("a+b");

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestValuesTest extends CallRouteFixture {
 
-  private static final String MAIL = TopicFile.read(Path.of("docs/send-email.md"));
+  private static final String MAIL = TopicFile.read(Path.of("docs/email-and-webhooks.md"));
 
   /**
    * Expands a test's shorthand into YAML steps. For example, {@code a := $V ;; body := $A} copies
@@ -220,6 +220,9 @@ class RequestValuesTest extends CallRouteFixture {
           body := <mail><to>$V</to></mail>                        |
           body := <$V>a</mail>                                    | cannot escape
           body := <Action required> $V                            | cannot escape
+          Content-Type := multipart/related; type=text/xml ;; body := --B $V | Content-Type
+          body := <Pay>${iif($V > 0,<Debit/>,none)}</Pay>         | would be escaped
+          body := <Pay>${iif($V > 0,${xml(<Debit/>)},none)}</Pay> |
           Content-Type := text/csv ;; a := mia,$V ;; body := $A   | Content-Type
           split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} ;; body := $A | To collect items
           split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} |

@@ -153,7 +153,7 @@ class RightsTest extends ProjectWithSchema {
     assertThat(run(1, "check --strict")).contains("outbox_cancel").doesNotContain("GRANT");
 
     file("store.sql", "SELECT outbox_cancel('reminders', :#invoice_id || '/reminder-1')");
-    file("a.test.yaml", Manual.block("schedule", "Test a cancellation", "yaml"));
+    file("a.test.yaml", Manual.block("emit-from-a-service", "Test a cancellation", "yaml"));
     run(0, "check --strict");
     assertPasses();
 
