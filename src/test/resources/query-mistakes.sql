@@ -72,7 +72,13 @@ SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE_TRUNC(DATE(@since), MON
 
 SELECT SUM(amount) AS payload FROM d.t WHERE NEW AND day >= DATE(@since) GROUP BY day -- SUM()
 
-SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE(@since) AND _PARTITIONDATE >= DATE(@since) GROUP BY day
+SELECT SUM(amount) AS payload FROM d.t WHERE day >= DATE(@since) AND _PARTITIONTIME >= @since GROUP BY day -- SUM()
+
+WITH u AS (SELECT DISTINCT c, day, amount FROM d.t WHERE NEW)
+SELECT SUM(amount) AS payload FROM u JOIN d.customers USING (c) GROUP BY day -- SUM()
+
+WITH changed AS (SELECT DISTINCT c, day FROM d.t WHERE NEW), ids AS (SELECT c, day FROM changed)
+SELECT SUM(amount) AS payload FROM d.t JOIN ids USING (c, day) GROUP BY c, day
 
 WITH u AS (SELECT DISTINCT * FROM d.t WHERE NEW)
 SELECT SUM(amount * price) AS payload FROM u JOIN d.prices USING (plan) GROUP BY day -- SUM()

@@ -44,7 +44,7 @@ final class ScheduleCheck {
         && comesTooEarly(schedule, new QueryText(dir.resolve("query.sql"), settings))) {
       mistakes.put(
           "At this time, the query still holds back the last month's rows, so they would wait for the next run",
-          "Run it on a later day of the month, or every day (docs/query-recipes.md#closed-periods).");
+          "Run it on a later day of the month, or every day (docs/query-recipes.md#closed-periods). If the rows are meant to wait, end the line of their condition with `-- on purpose`.");
     }
     return mistakes.entrySet().stream()
         .map(it -> PropertiesFileCheck.finding(dir, Schedule.SETTING, it.getKey(), it.getValue()))

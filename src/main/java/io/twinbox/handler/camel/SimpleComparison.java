@@ -86,7 +86,11 @@ final class SimpleComparison extends BinaryExpression {
     Object other =
         WHOLE_NUMBER.matcher(getLeft().toString()).lookingAt()
             ? (Object) 0
-            : right != null && XPathValues.hadNoMatch(exchange) ? "" : null;
+            : right != null
+                    && !(right instanceof Boolean)
+                    && XPathValues.hadNoMatch(exchange, getLeft().toString())
+                ? ""
+                : null;
     if (other != null && result != isSatisfied(exchange, other, getOperator(), right)) {
       throw new IllegalArgumentException(
           "%s is missing or null, and could be meant to count as `%s`. If so, %s. Otherwise, compare the plain value with null first"

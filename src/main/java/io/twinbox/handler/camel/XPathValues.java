@@ -2,6 +2,7 @@ package io.twinbox.handler.camel;
 
 import com.google.common.primitives.Primitives;
 import io.twinbox.handler.template.Texts;
+import java.util.Locale;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
@@ -17,25 +18,29 @@ public final class XPathValues {
 
   private XPathValues() {}
 
-  public static Expression orNull(CamelContext camel, XPathExpression written, Expression xpath) {
-    XPathExpression counting = (XPathExpression) written.copyDefinition();
-    counting.setExpression("count(%s)".formatted(Steps.text(written)));
-    counting.setResultType(String.class);
-    counting.setResultQName("STRING");
-    Expression count = counting.createExpression(camel);
-    count.init(camel);
+  /**
+   * @param target the header, variable or property that gets the value, such as header.id
+   */
+  public static Expression orNull(
+      CamelContext camel, XPathExpression written, Expression xpath, String target) {
+    Expression count = inFunction("count", written, camel);
+    Expression text = inFunction("string", written, camel);
     return Texts.wrap(
         xpath,
         exchange -> {
           Object value = xpath.evaluate(exchange, Object.class);
-          if (value instanceof Boolean) {
-            // The XPath tests whether there is a match.
+          if (value instanceof Boolean hasMatch) {
+            if (hasMatch
+                && text.evaluate(exchange, String.class).strip().equalsIgnoreCase("false")) {
+              throw new IllegalArgumentException(
+                  "The XPath matches the text `false`, which Camel would read as true. Write PATH = 'true', or count(PATH) > 0");
+            }
             return value;
           }
           int matches =
               value instanceof NodeList nodes ? nodes.getLength() : matches(count, exchange);
           if (matches == 0) {
-            exchange.setProperty(NO_MATCH, true);
+            exchange.setProperty(NO_MATCH + lastWord(target), true);
             return null;
           }
           if (matches > 1 && !(value instanceof NodeList)) {
@@ -75,7 +80,22 @@ public final class XPathValues {
     }
   }
 
-  static boolean hadNoMatch(Exchange exchange) {
-    return exchange.getProperty(NO_MATCH) != null;
+  private static Expression inFunction(String name, XPathExpression written, CamelContext camel) {
+    XPathExpression call = (XPathExpression) written.copyDefinition();
+    call.setExpression("%s(%s)".formatted(name, Steps.text(written)));
+    call.setResultType(String.class);
+    call.setResultQName("STRING");
+    Expression expression = call.createExpression(camel);
+    expression.init(camel);
+    return expression;
+  }
+
+  /** Returns whether an expression such as ${header.id} reads an XPath that had no match. */
+  static boolean hadNoMatch(Exchange exchange, String expression) {
+    return exchange.getProperty(NO_MATCH + lastWord(expression)) != null;
+  }
+
+  private static String lastWord(String text) {
+    return text.replaceAll("(?s)^.*?([\\w-]+)\\W*$", "$1").toLowerCase(Locale.ROOT);
   }
 }

@@ -38,7 +38,7 @@ final class Destinations {
       Pattern.compile("[-+*/%%^] %1$s$|\\b%1$s [-+*/%%^] ".formatted(INERT));
 
   private static final Pattern TESTED =
-      Pattern.compile("(?i)(::\\w+|\\s+AS[\\w\\s]+(\\([^()]*\\))?\\))?\\s+IS\\b");
+      Pattern.compile("(?i)(::\\w+|\\s+AS[\\w\\s]+(\\([^()]*\\))?\\))?\\)?\\s+IS\\b");
 
   /** Matches the type of a cast that follows a parameter directly. */
   private static final Pattern OWN_CAST =
@@ -113,12 +113,7 @@ final class Destinations {
   boolean isCalculatedWith(Connection database, int i) throws SQLException {
     if (!calculated.containsKey(i)) {
       Placeholder parameter = statement.all().get(i);
-      boolean isTested =
-          Stream.concat(
-                  sameValues(parameter).stream().filter(it -> !code.areSiblings(it, parameter)),
-                  code.usesOfAlias(parameter).stream())
-              .anyMatch(value -> TESTED.matcher(code.after(value)).lookingAt());
-      calculated.put(i, !isTested && reachesCalculation(database, parameter));
+      calculated.put(i, !isTested(parameter) && reachesCalculation(database, parameter));
     }
     return calculated.get(i);
   }
@@ -132,11 +127,21 @@ final class Destinations {
         i,
         last -> {
           int start = code.startOfCalculatedCoalesce(statement.all().get(last));
-          return IntStream.rangeClosed(0, last)
-              .filter(other -> start >= 0 && statement.all().get(other).start() > start)
-              .boxed()
-              .toList();
+          List<Integer> all =
+              IntStream.rangeClosed(0, last)
+                  .filter(other -> start >= 0 && statement.all().get(other).start() > start)
+                  .boxed()
+                  .toList();
+          return all.stream().anyMatch(it -> isTested(statement.all().get(it))) ? List.of() : all;
         });
+  }
+
+  /** Returns whether an IS NULL guards this use of the parameter. */
+  private boolean isTested(Placeholder parameter) {
+    return Stream.concat(
+            sameValues(parameter).stream().filter(it -> !code.areSiblings(it, parameter)),
+            code.usesOfAlias(parameter).stream())
+        .anyMatch(value -> TESTED.matcher(code.after(value)).lookingAt());
   }
 
   private List<Placeholder> sameValues(Placeholder value) {

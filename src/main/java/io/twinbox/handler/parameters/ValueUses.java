@@ -27,7 +27,7 @@ record ValueUses(String code) {
 
   private static final Pattern ONLY_PARAMETERS =
       Pattern.compile(
-          "(?i)(?:[\\s,)]|_+\\b|CAST\\s*\\(|(?:AS\\s|::)[\\w\\s]+(?:\\([\\d\\s,]*\\))?)*+");
+          "(?i)(?:[\\s,)]|_+\\b|(?:CAST|coalesce)\\s*\\(|(?:AS\\s|::)[\\w\\s]+(?:\\([\\d\\s,]*\\))?)*+");
 
   private static final Pattern CLAUSE =
       Pattern.compile("(?i)\\b(WHERE|HAVING|ON|SELECT|INSERT|UPDATE)\\b");
@@ -96,13 +96,21 @@ record ValueUses(String code) {
     if (operand.use() == Operand.Use.SCALED || !alias.lookingAt()) {
       return List.of();
     }
+    String source =
+        find("(\\w+)\\s+AS\\s*\\(")
+            .filter(query -> query.end() <= value.start())
+            .map(query -> query.group(1))
+            .reduce("", (earlier, last) -> last);
     List<Placeholder> later = new ArrayList<>();
+    int end = code.length();
     for (Placeholder use : uses("(?:%s)?".formatted(withQueries()), alias.group(1)).toList()) {
       boolean isDefinition = code.substring(0, use.start()).matches("(?is).*\\bAS\\s+");
       if (isDefinition && !later.isEmpty()) {
-        // After `amount * 100 AS amount`, the name stands for another value.
-        break;
-      } else if (!isDefinition && use.start() > alias.end()) {
+        // Beyond a query with `amount * 100 AS amount`, the name stands for another value.
+        end = Math.min(end, SqlText.closingBracket(code, use.start()));
+      } else if (!isDefinition
+          && use.start() > alias.end()
+          && (use.start() < end || code.startsWith(source + ".", use.start()))) {
         later.add(use);
       }
     }

@@ -78,6 +78,10 @@ final class RequestMessage {
     Message message = exchange.getMessage();
     // The merged query may have a secret from the URI, which a log step would print.
     message.removeHeader(Exchange.HTTP_RAW_QUERY);
+    exchange.getVariables().keySet().stream()
+        .filter(name -> name.endsWith("." + Exchange.HTTP_RAW_QUERY))
+        .toList()
+        .forEach(exchange::removeVariable);
     if (ownQuery != null) {
       message.setHeader(Exchange.HTTP_RAW_QUERY, ownQuery);
     }

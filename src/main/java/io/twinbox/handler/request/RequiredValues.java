@@ -64,7 +64,7 @@ public final class RequiredValues {
         original -> {
           Expression read =
               value instanceof XPathExpression xpath
-                  ? XPathValues.orNull(camel, xpath, original)
+                  ? XPathValues.orNull(camel, xpath, original, target)
                   : original;
           return Texts.wrap(
               original,

@@ -129,7 +129,7 @@ public final class StepResults {
 
   private static boolean returnsRows(SqlEndpoint sql) {
     return SqlText.withoutBrackets(new SqlText(sql.getQuery()).code())
-        .matches("(?is)[^;]*\\bRETURNING\\b.*|(?![^;]*\\b(INSERT|UPDATE|DELETE|MERGE)\\b).*");
+        .matches("(?is)[^;]*\\bRETURNING\\b.*|(?![^;]*\\b(INSERT|SET|DELETE|MERGE)\\b).*");
   }
 
   /**

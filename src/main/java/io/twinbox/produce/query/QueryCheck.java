@@ -43,8 +43,7 @@ public final class QueryCheck {
   private static final String ARRIVAL =
       ".*(CREAT|UPDAT|MODIF|LOAD|INSERT|INGEST|ARRIV|RECEIV|_PARTITION).*";
 
-  private static final String PARTITION = "(.*\\.)?(_PARTITION(DATE|TIME)|_TABLE_SUFFIX)";
-  private static final Pattern ON_PURPOSE = Pattern.compile("(?i).*--\\s*on purpose");
+  private static final Pattern ON_PURPOSE = Pattern.compile("(?i)--\\s*on purpose");
 
   /** Matches a call that formats a date without its day, such as FORMAT_DATE('%Y-%m', day). */
   private static final Pattern FORMATS_NO_DAY =
@@ -82,15 +81,16 @@ public final class QueryCheck {
 
   /** Reports what is usually a mistake, but can be right because of how the table is loaded. */
   private void suspect(Token at, String problem, String remedy) {
-    if (!ON_PURPOSE
-        .matcher(sql.toString())
-        .region(at.position(), sql.toString().length())
-        .lookingAt()) {
+    if (!isOnPurpose(sql, sql.line(at.position()))) {
       report(
           at,
           problem,
           remedy + " If it is right for your table, end this line with `-- on purpose`.");
     }
+  }
+
+  static boolean isOnPurpose(SqlText sql, int line) {
+    return sql.toString().lines().skip(line - 1L).limit(1).anyMatch(ON_PURPOSE.asPredicate());
   }
 
   private void findLimits() {
@@ -244,9 +244,17 @@ public final class QueryCheck {
       return filters;
     }
     Multimap<String, Condition> found = MultimapBuilder.hashKeys().arrayListValues().build();
-    select.branches().forEach(branch -> inherit(branch, "", false, found));
-    boolean isOnly = select.sources().size() == 1;
-    select.sources().forEach((alias, source) -> inherit(source, alias, isOnly, found));
+    select.branches().stream()
+        .filter(branch -> !aggregates(branch))
+        .forEach(branch -> inherit(branch, "", found));
+    select
+        .sources()
+        .forEach(
+            (alias, source) -> {
+              if (source != null && !onlyFindsIds(select, alias, source)) {
+                inherit(source, alias, found);
+              }
+            });
     for (String clause : List.of("FROM", "WHERE")) {
       for (Condition condition : Condition.in(select, select.clause(clause))) {
         if (has(condition.uses(), SINCE) && !Use.columns(condition.uses()).isEmpty()) {
@@ -255,30 +263,43 @@ public final class QueryCheck {
         }
       }
     }
-    // Beside another filter, one on the partition only saves money.
-    if (found.values().stream().anyMatch(filter -> !has(filter.uses(), PARTITION))) {
-      found.values().removeIf(filter -> has(filter.uses(), PARTITION));
-    }
     sinceFilters.put(select, found);
     return found;
   }
 
+  private void inherit(Select source, String alias, Multimap<String, Condition> filters) {
+    sinceFilters(source).values().stream()
+        .filter(filter -> filters.get(alias).stream().noneMatch(known -> known == filter))
+        .forEach(filter -> filters.put(alias, filter));
+  }
+
   /**
-   * Adds a subquery's {@code @since} filters to those of the outer query. Skips a joined subquery
-   * that aggregates, because it usually just finds changed ids, and hides none of their older rows.
+   * Returns whether a joined subquery just finds changed ids, and so hides none of their older
+   * rows. Such a subquery aggregates, and has no column that the outer query adds up.
    */
-  private void inherit(
-      Select source, String alias, boolean isOnly, Multimap<String, Condition> filters) {
-    if (source != null && (isOnly || !aggregates(source))) {
-      sinceFilters(source).values().stream()
-          .filter(filter -> filters.get(alias).stream().noneMatch(known -> known == filter))
-          .forEach(filter -> filters.put(alias, filter));
-    }
+  private static boolean onlyFindsIds(Select outer, String alias, Select source) {
+    List<String> columns = source.columns().stream().map(Select.Column::name).toList();
+    return outer.sources().size() > 1
+        && aggregates(source)
+        && sums(outer.clause("SELECT"))
+            .flatMap(sum -> names(sum.inside()))
+            .noneMatch(
+                name ->
+                    name.qualifier().equals(alias)
+                        || (name.qualifier().isEmpty() && columns.contains(name.name())));
+  }
+
+  private static Stream<Token> sums(List<Token> tokens) {
+    return tokens.stream()
+        .filter(token -> token.inside() != null)
+        .flatMap(token -> token.is("SUM|AVG") ? Stream.of(token) : sums(token.inside()));
   }
 
   private static boolean aggregates(Select select) {
     boolean hasWholeRows = select.columns().stream().anyMatch(it -> it.name().equals("*"));
+    Select only = select.sources().size() == 1 ? select.sources().values().iterator().next() : null;
     return !select.clause("GROUP").isEmpty()
+        || (only != null && aggregates(only))
         || select.clause("SELECT").stream()
             .anyMatch(
                 token ->

@@ -48,8 +48,9 @@ public final class QueryDelay {
     Select select = Select.read(sql);
     List<Use> watermark = select.trace("WATERMARK");
     return Condition.allOf(select).stream()
-        .filter(it -> has(clockSide(it), CLOCK))
-        .filter(it -> isAboutMonths(it) || Use.shareColumn(it.uses(), watermark))
+        .filter(it -> has(clockSide(it), CLOCK) && !has(clockSide(it), ".*_ADD|\\+"))
+        .filter(it -> Use.shareColumn(it.uses(), watermark))
+        .filter(it -> !QueryCheck.isOnPurpose(query, sql.line(it.tokens().get(0).position())))
         .map(it -> delay(it, sql))
         .max(Comparator.naturalOrder());
   }

@@ -150,6 +150,8 @@ class ProjectCheckTest {
           true  | 0 6 2 * * UTC              | due < cut_off
           true  | 0 6 2 * * UTC              | LAST_DAY(day) < CURRENT_DATE() - INTERVAL 10 DAY
           false | 0 6 2 * * UTC              | day < CURRENT_DATE() AND seen >= CURRENT_DATE() - INTERVAL 7 DAY
+          false | 0 6 2 * * UTC              | DATE_TRUNC(day, MONTH) <= DATE_ADD(CURRENT_DATE(), INTERVAL 14 DAY)
+          false | 0 6 2 * * UTC              | due < cut_off -- on purpose
           false | 0 0 1 * * Europe/Amsterdam | valid_from <= CURRENT_TIMESTAMP()
           false | 0 0 1 * * Europe/Amsterdam | amount > 0
           """)

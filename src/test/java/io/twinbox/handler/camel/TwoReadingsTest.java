@@ -124,6 +124,8 @@ class TwoReadingsTest {
           setHeader: {name: a, xpath: {expression: /doc/*, resultType: Boolean}} THEN SELECT    ; =[t
           setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: '${header.a} < 5', steps: [log: a]} ; string()
           setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a} == 'x'", steps: [log: a]} ; =<doc
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: '${header.b} < 5', steps: [log: a]} ; =<doc
+          setBody: {constant: <paid>false</paid>} THEN setHeader: {name: a, xpath: {expression: /paid, resultType: Boolean}} ; would read as true
           setHeader: {name: a, xpath: //none/text()} THEN SELECT                                ; ${optional(${header.a})}
           setHeader: {name: a, xpath: {expression: //empty, resultType: String}} THEN SELECT    ; =[]
           setHeader: {name: a, xpath: {expression: 'string(//none)', resultQName: STRING}} THEN SELECT ; =[]

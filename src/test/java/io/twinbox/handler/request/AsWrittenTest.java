@@ -53,6 +53,7 @@ class AsWrittenTest extends CallRouteFixture {
           to: 'PROVIDER/a?filter[status]=a;b&httpMethod=GET'         | GET /a?filter%5Bstatus%5D=a%3Bb
           to: 'PROVIDER/a?e=RAW(a+1)&e=RAW(b+2)&httpMethod=GET'      | GET /a?e=a%2B1&e=b%2B2
           to: 'PROVIDER/b?key=k&httpMethod=GET' ;; setBody: {simple: "${map(shown, ${iif(${header.CamelHttpRawQuery} == null,no,yes)})}"} ;; $POST | POST /a {"shown":"no"}
+          to: {uri: 'PROVIDER/b?key=k&httpMethod=GET', variableReceive: r} ;; setBody: {simple: "${map(shown, ${iif(${variables} contains 'key=k',yes,no)})}"} ;; $POST | POST /a {"shown":"no"}
           $FORM ;; $BODY ;; $DELETE&deleteWithBody=false             | DELETE /a
           to: {uri: PROVIDER/a, parameters: {httpMethod: GET, q: 'a ü'}} | GET /a?q=a%20%C3%BC
           setHeader: {name: CamelHttpQuery, constant: b=2&c=3} ;; $DELETE&a=1&b=1 | DELETE /a?a=1&b=2&c=3
