@@ -135,7 +135,7 @@ class ServeProcessTest {
           services.provider.release();
           terminate(old);
         });
-    answerCallsThatTimedOut();
+    answerCallsOfTheOtherVersion();
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
     TwinboxProcess current = processes.get(1);
@@ -145,16 +145,17 @@ class ServeProcessTest {
           services.provider.release();
           terminate(current);
         });
-    answerCallsThatTimedOut();
+    answerCallsOfTheOtherVersion();
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
     serve("").ready();
     underLoad(() -> {});
+    answerCallsOfTheOtherVersion();
     assertAllAppliedOnceAndInOrder(services.jdbc);
   }
 
-  /** A held request can time out while the other version starts, which then does not repeat it. */
-  private void answerCallsThatTimedOut() {
+  /** A held request can time out, or its message can reach the other version, which does not repeat it. */
+  private void answerCallsOfTheOtherVersion() {
     Patience.whileAProcessStarts()
         .until(
             () -> {
