@@ -154,7 +154,10 @@ class ServeProcessTest {
     assertAllAppliedOnceAndInOrder(services.jdbc);
   }
 
-  /** A held request can time out, or its message can reach the other version, which does not repeat it. */
+  /**
+   * A held request can time out, or its message can reach the other version, which does not repeat
+   * it.
+   */
   private void answerCallsOfTheOtherVersion() {
     Patience.whileAProcessStarts()
         .until(

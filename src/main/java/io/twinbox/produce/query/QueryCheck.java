@@ -2,18 +2,14 @@ package io.twinbox.produce.query;
 
 import static io.twinbox.produce.query.Token.SINCE;
 
-import com.google.common.collect.Multimap;
-import com.google.common.collect.MultimapBuilder;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
 import io.twinbox.produce.query.Select.Use;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,7 +30,7 @@ public final class QueryCheck {
    * The aggregate functions whose result is wrong if a @since filter hides older rows. Functions
    * that pick the newest row are not listed, because that row passes the filter.
    */
-  private static final String AGGREGATE =
+  static final String AGGREGATE =
       "SUM|COUNT|COUNTIF|AVG|MIN|MAX|MIN_BY|(STRING|ARRAY|ARRAY_CONCAT)_AGG|(LOGICAL|BIT)_(AND|OR|XOR)|APPROX_.*|(STDDEV|VAR|PERCENTILE)_.*|STDDEV|VARIANCE|LAG";
 
   private static final String NUMBERING = "ROW_NUMBER|RANK|DENSE_RANK";
@@ -55,7 +51,7 @@ public final class QueryCheck {
   private final Select query;
   private final List<Use> key;
   private final List<Condition> conditions;
-  private final Map<Select, Multimap<String, Condition>> sinceFilters = new HashMap<>();
+  private final SinceFilters sinceFilters = new SinceFilters();
   private final List<Finding> mistakes = new ArrayList<>();
 
   private QueryCheck(String file, SqlText sql) {
@@ -140,7 +136,7 @@ public final class QueryCheck {
         .collect(Collectors.groupingBy(Use::select))
         .forEach(
             (select, aggregates) ->
-                sinceFilters(select).entries().stream()
+                sinceFilters.of(select).entries().stream()
                     .filter(it -> !partial(aggregates, it.getKey(), it.getValue()).isEmpty())
                     .findFirst()
                     .ifPresent(it -> reportPartial(aggregates, it.getKey(), it.getValue())));
@@ -237,77 +233,6 @@ public final class QueryCheck {
     return call.next() != null && call.next().is("OVER") ? call.next().inside() : null;
   }
 
-  /** Returns, by table alias, the conditions that filter a SELECT's rows by {@code @since}. */
-  private Multimap<String, Condition> sinceFilters(Select select) {
-    Multimap<String, Condition> filters = sinceFilters.get(select);
-    if (filters != null) {
-      return filters;
-    }
-    Multimap<String, Condition> found = MultimapBuilder.hashKeys().arrayListValues().build();
-    select.branches().stream()
-        .filter(branch -> !aggregates(branch))
-        .forEach(branch -> inherit(branch, "", found));
-    select
-        .sources()
-        .forEach(
-            (alias, source) -> {
-              if (source != null && !onlyFindsIds(select, alias, source)) {
-                inherit(source, alias, found);
-              }
-            });
-    for (String clause : List.of("FROM", "WHERE")) {
-      for (Condition condition : Condition.in(select, select.clause(clause))) {
-        if (has(condition.uses(), SINCE) && !Use.columns(condition.uses()).isEmpty()) {
-          found.put(
-              names(condition.tokens()).findFirst().map(Token::qualifier).orElse(""), condition);
-        }
-      }
-    }
-    sinceFilters.put(select, found);
-    return found;
-  }
-
-  private void inherit(Select source, String alias, Multimap<String, Condition> filters) {
-    sinceFilters(source).values().stream()
-        .filter(filter -> filters.get(alias).stream().noneMatch(known -> known == filter))
-        .forEach(filter -> filters.put(alias, filter));
-  }
-
-  /**
-   * Returns whether a joined subquery just finds changed ids, and so hides none of their older
-   * rows. Such a subquery aggregates, and has no column that the outer query adds up.
-   */
-  private static boolean onlyFindsIds(Select outer, String alias, Select source) {
-    List<String> columns = source.columns().stream().map(Select.Column::name).toList();
-    return outer.sources().size() > 1
-        && aggregates(source)
-        && sums(outer.clause("SELECT"))
-            .flatMap(sum -> names(sum.inside()))
-            .noneMatch(
-                name ->
-                    name.qualifier().equals(alias)
-                        || (name.qualifier().isEmpty() && columns.contains(name.name())));
-  }
-
-  private static Stream<Token> sums(List<Token> tokens) {
-    return tokens.stream()
-        .filter(token -> token.inside() != null)
-        .flatMap(token -> token.is("SUM|AVG") ? Stream.of(token) : sums(token.inside()));
-  }
-
-  private static boolean aggregates(Select select) {
-    boolean hasWholeRows = select.columns().stream().anyMatch(it -> it.name().equals("*"));
-    Select only = select.sources().size() == 1 ? select.sources().values().iterator().next() : null;
-    return !select.clause("GROUP").isEmpty()
-        || (only != null && aggregates(only))
-        || select.clause("SELECT").stream()
-            .anyMatch(
-                token ->
-                    token.is("DISTINCT")
-                        ? !hasWholeRows
-                        : token.is(AGGREGATE) && token.inside() != null);
-  }
-
   private void findUntilAsNow() {
     List<Use> range =
         conditions.stream()
@@ -364,7 +289,7 @@ public final class QueryCheck {
     return false;
   }
 
-  private static Stream<Token> names(List<Token> tokens) {
+  static Stream<Token> names(List<Token> tokens) {
     return Token.split(tokens, "AS").stream()
         .limit(1)
         .flatMap(List::stream)
@@ -372,7 +297,7 @@ public final class QueryCheck {
         .filter(Token::isName);
   }
 
-  private static boolean has(List<Use> uses, String pattern) {
+  static boolean has(List<Use> uses, String pattern) {
     return uses.stream().anyMatch(use -> use.token().is(pattern));
   }
 

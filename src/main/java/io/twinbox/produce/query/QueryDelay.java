@@ -1,6 +1,7 @@
 package io.twinbox.produce.query;
 
 import static io.twinbox.produce.query.QueryCheck.CLOCK;
+import static io.twinbox.produce.query.QueryCheck.has;
 
 import com.google.common.collect.Iterables;
 import io.twinbox.files.SqlText;
@@ -97,9 +98,5 @@ public final class QueryDelay {
 
   private static boolean isAboutMonths(Condition condition) {
     return has(condition.uses(), "LAST_DAY|#MONTH");
-  }
-
-  private static boolean has(List<Use> uses, String pattern) {
-    return uses.stream().anyMatch(use -> use.token().is(pattern));
   }
 }
