@@ -99,7 +99,15 @@ class SchemaTest extends TwinboxTest {
             entry("V59__refusals.sql", 692321609),
             entry("V60__empty_totals_by_hand.sql", -2027013449),
             entry("V61__removed_queries.sql", -1538478903),
-            entry("V62__safe_repairs.sql", 1228436939));
+            entry("V62__safe_repairs.sql", 1228436939),
+            entry("V63__drop_unused_functions.sql", 943847442),
+            entry("V64__vanished_hosts.sql", -86685022),
+            entry("V65__deployed_totals.sql", 630207343),
+            entry("V66__safe_without_a_setting.sql", -1489815770),
+            entry("V67__repairs_name_their_events.sql", 1088812491),
+            entry("V68__unknown_keys_with_commas.sql", 1149834383),
+            entry("V69__limits_and_cost.sql", -252889271),
+            entry("V70__advice_and_links.sql", -713015870));
   }
 
   /** Logical replication copies rows but not sequences, so a moved database has stale sequences. */
