@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
+import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -80,7 +81,7 @@ public record Target(String operation, Side side, String name) {
               .params(Map.of("side", side.name(), "name", name, "operation", operation))
               .query(Boolean.class)
               .single();
-    } catch (BadSqlGrammarException e) {
+    } catch (PermissionDeniedDataAccessException | BadSqlGrammarException e) {
       // A read-only user may lack permission for this check, so let the command proceed.
       return false;
     }
