@@ -198,7 +198,7 @@ class SettledTotalsTest extends TotalsTestBase {
 
     assertThat(reconcile()).isOne();
     assertThat(out.toString())
-        .contains("1  lost", "docs/runbook.md")
+        .contains("1  lost", "docs/change-a-running-system.md")
         .doesNotContain("outbox-republish");
   }
 
