@@ -1,6 +1,7 @@
 package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.test.Tables;
@@ -62,6 +63,11 @@ class OrdinaryRoutesTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("routes")
   void aHandlerOrACallWorksAsItIsOrAfterFollowingTheAdvice(Case route) throws Exception {
+    int version =
+        new JdbcTemplate(DATABASE).queryForObject("SHOW server_version_num", Integer.class);
+    assumeTrue(
+        version >= 150_000 || !route.files().toString().contains("MERGE INTO"),
+        "MERGE needs PostgreSQL 15");
     if (route.refused() == null) {
       assertThat(problems(route, route.files())).isEmpty();
     } else {
