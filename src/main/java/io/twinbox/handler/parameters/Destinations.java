@@ -119,8 +119,8 @@ final class Destinations {
   }
 
   /**
-   * Returns the indexes of the parameters in a calculated coalesce that has nothing else, and ends
-   * with this parameter. If there is no such coalesce, the list is empty.
+   * Returns the indexes of the parameters that make a calculation NULL if they are all null, as in
+   * {@code n + coalesce(:#a, :#b)}. The list is empty unless parameter i is the last of them.
    */
   List<Integer> coalesceEndingWith(int i) {
     return coalesces.computeIfAbsent(

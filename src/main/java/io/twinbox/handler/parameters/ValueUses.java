@@ -44,7 +44,10 @@ record ValueUses(String code) {
     return Calculation.of(code, value.start(), value.end());
   }
 
-  /** Returns where a calculated coalesce of only parameters begins, if this is its last, or -1. */
+  /**
+   * Finds a coalesce that has only parameters, ends with this one, and is used in a calculation.
+   * Returns its position, or -1 if there is none.
+   */
   int startOfCalculatedCoalesce(Placeholder value) {
     for (MatchResult call : find("\\bcoalesce\\s*\\(").toList()) {
       int end = SqlText.closingBracket(code, call.end());

@@ -18,7 +18,9 @@ import org.apache.hc.core5.net.PercentCodec;
 
 /** Builds a request's query string from all that the route has set. Camel would send only one. */
 final class Queries {
-  /** Encodes what servers reject or take for a separator, and Camel leaves in a raw query. */
+  /**
+   * Camel leaves these characters as they are, but servers reject them or take them for separators.
+   */
   private static final Escaper RESERVED =
       Escapers.builder().addEscape('[', "%5B").addEscape(']', "%5D").addEscape(';', "%3B").build();
 

@@ -28,7 +28,8 @@ public final class QueryDelay {
               + "(\\([^()]*\\))?\\s*,(?<time>[^;]{1,200}?),\\s*(?<unit>\\w+)\\s*\\)\\s*>=?\\s*(?<count>\\d+)");
 
   /**
-   * Unless it follows a month's end, a longer interval is an age, as in a reminder after 14 days.
+   * A longer interval is usually an age, as in a reminder after 14 days, rather than a wait for
+   * late rows. A condition on a month's end may wait longer.
    */
   private static final int MAX_DAYS_OF_DELAY = 7;
 
