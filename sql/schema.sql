@@ -1549,7 +1549,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   outbox_doubt). Returns the end of the period whose data was lost, which is "stopped" or, if that is NULL, the current
 --   time. Pass "stopped", the time at which the old database was last used, only if the inbox was restored without the
 --   outbox.
---   Defined in V41, V43, V47.
+--   Defined in V41, V43, V47, V71.
 
 -- twinbox_check_address(its_address text) RETURNS void
 --   Records the address at which serve has reached the database. A new address puts the database on hold, because it may be
@@ -1613,7 +1613,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- twinbox_extend_doubt(until timestamptz, margin interval) RETURNS timestamptz
 --   After a restore, new events count as possible duplicates up to the time "until". Moves that time to now plus the margin,
 --   and returns it.
---   Defined in V43.
+--   Defined in V43, V71.
 
 -- twinbox_failure_has(part text, id text, key text, ordering_key text, error text, wanted text) RETURNS boolean
 --   Returns whether a row of twinbox_failure has the wanted id, or contains the wanted text in its error or in one of its

@@ -147,7 +147,8 @@ AS $$
           (SELECT least(held_at, its_backup + interval '15 seconds', (SELECT min(called_at) FROM transactional_inbox_call WHERE open_calls > 0)) FROM twinbox_hold))
   ON CONFLICT DO NOTHING;
   UPDATE pubsub_outbox
-  SET attributes = attributes || outbox_doubt(its_backup)
+  -- An event from the time of an earlier restore keeps that restore's earlier time.
+  SET attributes = attributes || outbox_doubt(its_backup) || outbox_add_doubt('{}', created_at)
   WHERE (stopped IS NULL OR EXISTS (TABLE twinbox_hold))
     AND seq IN (SELECT seq FROM pubsub_outbox_queue
                 UNION SELECT seq FROM pubsub_outbox WHERE created_at > its_backup
@@ -547,11 +548,6 @@ LANGUAGE sql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
-  -- Mark the events as possible duplicates now, because version 0.7.0 does not mark them when it publishes them.
-  UPDATE pubsub_outbox
-  SET attributes = attributes || outbox_doubt(backup)
-  FROM twinbox_restore
-  WHERE doubt_until = until AND created_at > backup AND attributes ->> 'outbox_doubt' IS NULL;
   UPDATE twinbox_restore SET doubt_until = clock_timestamp() + margin, with_outbox = true WHERE doubt_until = until RETURNING doubt_until;
 $$;
 

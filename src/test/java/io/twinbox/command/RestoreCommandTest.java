@@ -384,14 +384,23 @@ INSERT INTO pubsub_outbox_done SELECT id, topic_name, source, payload_hash, now(
     emit("after");
 
     // The attribute outbox_doubt warns consumers that an event's call may have been made already.
-    // It must be stored in the outbox rows, because a pod of version 0.7.0 would not add it when it
-    // publishes them.
-    assertThat(count("pubsub_outbox WHERE attributes ->> 'outbox_doubt' IS NOT NULL")).isEqualTo(2);
     start("dispatch");
     eventually().until(() -> count("pubsub_outbox_queue") == 0);
     assertThat(pubSub.stats().publishedMessages("projects/promises/topics/orders"))
         .filteredOn(message -> message.containsAttributes("outbox_doubt"))
         .extracting(message -> message.getData().toStringUtf8())
         .containsOnly("before", "overlapping", "during");
+  }
+
+  @Test
+  void anEventInDoubtAfterTwoRestoresHasTheTimeOfTheEarlierBackup() {
+    jdbc.execute("SELECT twinbox_begin_restore('2020-01-01T00:00:00Z', NULL)");
+    emit("during the first");
+    jdbc.execute("SELECT twinbox_extend_doubt(doubt_until, '0') FROM twinbox_restore");
+
+    jdbc.execute("SELECT twinbox_begin_restore(now(), NULL)");
+
+    assertThat(count("pubsub_outbox WHERE attributes ->> 'outbox_doubt' LIKE '2020-01-01%'"))
+        .isEqualTo(1);
   }
 }

@@ -107,7 +107,8 @@ class SchemaTest extends TwinboxTest {
             entry("V67__repairs_name_their_events.sql", 1088812491),
             entry("V68__unknown_keys_with_commas.sql", 1149834383),
             entry("V69__limits_and_cost.sql", -252889271),
-            entry("V70__advice_and_links.sql", -713015870));
+            entry("V70__advice_and_links.sql", -713015870),
+            entry("V71__mark_doubt_once.sql", 437100232));
   }
 
   /** Logical replication copies rows but not sequences, so a moved database has stale sequences. */
