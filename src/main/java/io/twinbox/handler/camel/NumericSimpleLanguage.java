@@ -92,7 +92,12 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
 
       @Override
       public boolean matches(Exchange exchange) {
-        return Absent.allowedIn(() -> predicate.matches(exchange));
+        return Absent.allowedIn(
+            () -> {
+              boolean result = predicate.matches(exchange);
+              UnmatchedXPaths.requireSameResult(predicate, condition, exchange, result);
+              return result;
+            });
       }
 
       @Override

@@ -78,26 +78,13 @@ final class SimpleComparison extends BinaryExpression {
     };
   }
 
-  /**
-   * Fails if plain Camel would take another branch for this null. It reads null as 0 after `long:`,
-   * and an XPath without a match as an empty text.
-   */
+  /** Fails if plain Camel, which reads null as 0 after `long:`, would take another branch. */
   private void requireOneReadingOfNull(Exchange exchange, Object right, boolean result) {
-    Object other =
-        WHOLE_NUMBER.matcher(getLeft().toString()).lookingAt()
-            ? (Object) 0
-            : right != null
-                    && !(right instanceof Boolean)
-                    && XPathValues.hadNoMatch(exchange, getLeft().toString())
-                ? ""
-                : null;
-    if (other != null && result != isSatisfied(exchange, other, getOperator(), right)) {
+    if (WHOLE_NUMBER.matcher(getLeft().toString()).lookingAt()
+        && result != isSatisfied(exchange, 0, getOperator(), right)) {
       throw new IllegalArgumentException(
-          "%s is missing or null, and could be meant to count as `%s`. If so, %s. Otherwise, compare the plain value with null first"
-              .formatted(
-                  getLeft(),
-                  other,
-                  other.equals("") ? "put its XPath into string()" : "give it a default with ?:"));
+          "%s is missing or null, and could be meant to count as `0`. If so, give it a default with ?:. Otherwise, compare the plain value with null first"
+              .formatted(getLeft()));
     }
   }
 

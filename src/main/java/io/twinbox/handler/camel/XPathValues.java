@@ -2,7 +2,6 @@ package io.twinbox.handler.camel;
 
 import com.google.common.primitives.Primitives;
 import io.twinbox.handler.template.Texts;
-import java.util.Locale;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
@@ -14,15 +13,10 @@ import org.w3c.dom.NodeList;
 
 /** Makes an XPath without a match null. Camel would return an empty text or list. */
 public final class XPathValues {
-  private static final String NO_MATCH = "twinboxNoMatch";
 
   private XPathValues() {}
 
-  /**
-   * @param target the header, variable or property that gets the value, such as header.id
-   */
-  public static Expression orNull(
-      CamelContext camel, XPathExpression written, Expression xpath, String target) {
+  public static Expression orNull(CamelContext camel, XPathExpression written, Expression xpath) {
     Expression count = inFunction("count", written, camel);
     Expression text = inFunction("string", written, camel);
     return Texts.wrap(
@@ -40,7 +34,6 @@ public final class XPathValues {
           int matches =
               value instanceof NodeList nodes ? nodes.getLength() : matches(count, exchange);
           if (matches == 0) {
-            exchange.setProperty(NO_MATCH + lastWord(target), true);
             return null;
           }
           if (matches > 1 && !(value instanceof NodeList)) {
@@ -88,14 +81,5 @@ public final class XPathValues {
     Expression expression = call.createExpression(camel);
     expression.init(camel);
     return expression;
-  }
-
-  /** Returns whether an expression such as ${header.id} reads an XPath that had no match. */
-  static boolean hadNoMatch(Exchange exchange, String expression) {
-    return exchange.getProperty(NO_MATCH + lastWord(expression)) != null;
-  }
-
-  private static String lastWord(String text) {
-    return text.replaceAll("(?s)^.*?([\\w-]+)\\W*$", "$1").toLowerCase(Locale.ROOT);
   }
 }

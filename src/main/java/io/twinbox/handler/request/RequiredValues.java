@@ -3,6 +3,7 @@ package io.twinbox.handler.request;
 import static io.twinbox.handler.template.Absent.Reason.OPTIONAL;
 
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.camel.UnmatchedXPaths;
 import io.twinbox.handler.camel.XPathValues;
 import io.twinbox.handler.template.Absent;
 import io.twinbox.handler.template.Texts;
@@ -64,7 +65,7 @@ public final class RequiredValues {
         original -> {
           Expression read =
               value instanceof XPathExpression xpath
-                  ? XPathValues.orNull(camel, xpath, original, target)
+                  ? XPathValues.orNull(camel, xpath, original)
                   : original;
           return Texts.wrap(
               original,
@@ -85,6 +86,13 @@ public final class RequiredValues {
       throw new IllegalArgumentException(
           "The split was not run, because its XPath matches nothing. Check its names and namespaces. Only if there may be no match, put the split into a `filter` with the same XPath");
     }
+    UnmatchedXPaths.record(
+        exchange,
+        target,
+        value == null
+            && (language.equals("xpath")
+                || (Steps.asSimple(written).isPresent()
+                    && UnmatchedXPaths.areCopiedBy(original, exchange))));
     if (value == null && NAMES_ONE_VALUE.contains(language)) {
       found = List.of(Absent.storedIn(language + "." + Steps.text(written), source, exchange));
     } else if (!language.equals("simple") && !NAMES_ONE_VALUE.contains(language)) {

@@ -130,6 +130,15 @@ class TwoReadingsTest {
           setHeader: {name: a, xpath: {expression: //empty, resultType: String}} THEN SELECT    ; =[]
           setHeader: {name: a, xpath: {expression: 'string(//none)', resultQName: STRING}} THEN SELECT ; =[]
           setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a} == ''", steps: [log: a]} ; string()
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a.isEmpty()}", steps: [log: a]} ; string()
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a.length()} > 0", steps: [log: a]} ; =<doc
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a} != null && ${header.a.isEmpty()}", steps: [log: a]} ; =<doc
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a}", steps: [log: a]} ; =<doc
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN setVariable: {name: b, simple: '${header.a}'} THEN filter: {simple: "${variable.b} == ''", steps: [log: a]} ; string()
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN setProperty: {name: b, header: a} THEN filter: {simple: "${exchangeProperty.b} regex '.*'", steps: [log: a]} ; string()
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: '${header.b}'} THEN filter: {simple: "${header.a} == ''", steps: [log: a]} ; =<doc
+          setHeader: {name: a, xpath: //none} THEN filter: {simple: "${header.a.getLength()} == 0", steps: [log: a]} ; string()
+          setBody: {xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${body} == ''", steps: [log: a]} ; string()
           setHeader: {name: a, xpath: {expression: '/doc/*[1]', resultType: java.math.BigDecimal}} THEN SELECT ; =[5.0]
           setHeader: {name: a, xpath: {expression: //empty, resultType: Double}} THEN SELECT    ; not a number
           """)
