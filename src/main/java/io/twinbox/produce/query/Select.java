@@ -49,7 +49,7 @@ public final class Select {
   /** The subqueries of this SELECT, keyed by their offset in the SQL. */
   private final Map<Integer, Select> subqueries = new HashMap<>();
 
-  /** Maps the subquery of each {@code x IN (SELECT ...)} to the token x. */
+  /** The subqueries of {@code IN (SELECT ...)} and {@code UNNEST(ARRAY(SELECT ...))}. */
   private final List<Select> filters = new ArrayList<>();
 
   public static Select read(SqlText sql) {
@@ -153,8 +153,19 @@ public final class Select {
         }
       } else if (token.inside() != null) {
         readSubqueries(token.inside());
+        if (token.is("UNNEST")) {
+          token.inside().stream()
+              .filter(Token::isQuery)
+              .map(this::subquery)
+              .filter(array -> !array.readsArray())
+              .forEach(filters::add);
+        }
       }
     }
+  }
+
+  private boolean readsArray() {
+    return clause("FROM").stream().limit(1).anyMatch(token -> token.is("UNNEST"));
   }
 
   private Select subquery(Token token) {
