@@ -162,6 +162,9 @@ final class TestCommand implements Callable<Integer> {
         (failed == 0 ? "" : failed + " failed, ")
             + (passed + " passed")
             + (skipped == 0 ? "" : ", " + skipped + " skipped"));
+    if (results.isEmpty()) {
+      out.println("Failed, because no test was found.");
+    }
     return remarks.exitCode(failed == 0 && !results.isEmpty());
   }
 
