@@ -14,6 +14,8 @@ WITH RECURSIVE reached (name, source) AS (
     FROM regexp_matches(source, '\m(?:INTO|UPDATE|DELETE\s+FROM)\s+(?:ONLY\s+)?(?:"?\w+"?\.)?"?(\w+)', 'gi') AS changed
     JOIN pg_class AS c ON relname IN (changed[1], lower(changed[1]))
     JOIN pg_trigger ON tgrelid IN (SELECT c.oid UNION SELECT relid FROM pg_partition_tree(c.oid)) AND tgenabled <> 'D'
+    -- An insert runs only the triggers for INSERT, whose type has the bit 4.
+    WHERE tgtype & 4 <> 0 OR source ~* '\m(UPDATE|DELETE)\M'
   ) AS next
   JOIN pg_proc USING (oid)
   JOIN pg_language ON pg_language.oid = prolang AND lanname IN ('plpgsql', 'sql')

@@ -39,6 +39,12 @@ public final class SwallowedErrors {
           "(?is)\\bWHEN\\b(?=[^;]*\\b(transaction_rollback|serialization_failure)\\b)"
               + "(?=[^;]*\\b(transaction_rollback|deadlock_detected)\\b)[^;]*\\bTHEN\\s+RAISE\\s*;");
 
+  /** Matches the branch of an IF that runs only in a special case, unlike IF NOT or ELSE. */
+  private static final Pattern SPECIAL_CASE =
+      Pattern.compile(
+          "(?is)(?<!\\bEND\\s{1,99})\\b(ELS)?IF\\b(((?!<>|!=|\\bNOT\\b)[^;]){0,300}?)"
+              + "\\bTHEN\\b.*?(?=\\b(ELSE|ELSIF|END\\s+IF)\\b)");
+
   private record Function(String name, SqlText source) {}
 
   private SwallowedErrors() {}
@@ -92,7 +98,7 @@ public final class SwallowedErrors {
         if (last.group().equalsIgnoreCase("EXCEPTION") && !open.isEmpty()) {
           int begin = open.pop().end();
           String handlers = source.code().substring(last.end(), word.start());
-          if (CATCHES_ALL.matcher(handlers).find()
+          if (CATCHES_ALL.matcher(withoutSpecialCases(source, last.end(), word.start())).find()
               && !PASSES_CONFLICTS_ON.matcher(handlers).find()) {
             blocks.add(source.uncommented().substring(begin, last.start()));
           }
@@ -100,6 +106,16 @@ public final class SwallowedErrors {
       }
     }
     return blocks;
+  }
+
+  /** Returns this part of the code, without the branches that a conflict may not reach. */
+  private static String withoutSpecialCases(SqlText source, int start, int end) {
+    String text = source.uncommented().substring(start, end);
+    return SPECIAL_CASE
+        .matcher(source.code().substring(start, end))
+        .replaceAll(
+            // The codes of conflicts and deadlocks begin with 40.
+            branch -> text.substring(branch.start(2), branch.end(2)).contains("'40") ? "$0" : "");
   }
 
   private static boolean writes(String code, List<Function> functions) {

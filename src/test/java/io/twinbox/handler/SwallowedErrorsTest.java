@@ -35,6 +35,8 @@ class SwallowedErrorsTest {
         CREATE TABLE part PARTITION OF watched DEFAULT;
         CREATE FUNCTION add_one() RETURNS void LANGUAGE sql AS 'INSERT INTO t VALUES (1)';
         CREATE FUNCTION outer_move() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM Move(); RETURN NEW; END';
+        CREATE TABLE kept (n int);
+        CREATE TRIGGER leaving BEFORE DELETE ON kept FOR EACH ROW EXECUTE FUNCTION outer_move();
         CREATE TRIGGER moving BEFORE INSERT ON part FOR EACH ROW EXECUTE FUNCTION outer_move()
         """);
   }
@@ -56,7 +58,12 @@ class SwallowedErrorsTest {
           true  | BEGIN PERFORM CASE WHEN true THEN add_one() END; EXCEPTION WHEN OTHERS THEN RETURN; END; RAISE EXCEPTION 'a';
           true  | EXECUTE 'UPDATE t SET n = 1'; EXCEPTION WHEN OTHERS THEN INSERT INTO t VALUES (0);
           true  | PERFORM outbox_put('a', '{}', event_key => 'a'); EXCEPTION WHEN OTHERS THEN NULL;
+          true  | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN IF SQLSTATE = '23505' THEN RAISE; END IF;
           false | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN RAISE;
+          false | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN IF SQLSTATE <> '23505' THEN RAISE; END IF;
+          false | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN IF SQLSTATE = '23505' THEN NULL; ELSE RAISE; END IF;
+          false | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN IF SQLSTATE IN ('40001', '40P01') THEN RAISE; END IF;
+          false | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN IF SQLSTATE = '23505' THEN RETURN; END IF; RAISE;
           false | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN RAISE EXCEPTION 'Not moved: %', SQLERRM;
           false | UPDATE t SET n = 1; EXCEPTION WHEN unique_violation THEN NULL;
           false | UPDATE t SET n = 1; EXCEPTION WHEN transaction_rollback THEN RAISE; WHEN OTHERS THEN NULL;
@@ -75,10 +82,12 @@ class SwallowedErrorsTest {
         List.of(
             "SELECT public.move()",
             "INSERT INTO watched VALUES (1)",
+            "DELETE FROM kept",
             "DO $$ BEGIN %s END $$".formatted(body))) {
       assertThat(misfits(sql)).as(sql).matches(isRefused ? "move.sql:1: .* WHEN OTHERS.*" : "");
     }
     assertThat(misfits("SELECT outbox_put('a', '{}', event_key => 'b'), add_one()")).isEmpty();
+    assertThat(misfits("INSERT INTO kept VALUES (1)")).isEmpty();
   }
 
   @Test
