@@ -152,8 +152,8 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     Set<String> variables = new TreeSet<>(first.variables().keySet());
     destinations.forEach(destination -> variables.add(destination.variable()));
     if (destinations.stream().noneMatch(used -> used.setting().equals(OwnVariables.PROVIDER))) {
-      // No folder uses the variable PROVIDER_URL yet. List it anyway, because the user may later
-      // add a call to an external service.
+      // No folder has a provider yet. The empty PROVIDER_URL stops a consumer that is added later
+      // without a variable of its own, which would call the first environment's provider.
       variables.add(SettingNames.variable(OwnVariables.PROVIDER));
     }
     String fromTerraform = template("environment.properties");
