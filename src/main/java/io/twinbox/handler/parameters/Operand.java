@@ -36,14 +36,9 @@ record Operand(int start, int end, Use use) {
     int first = own;
     int last = own;
     boolean isArgument = false;
-    boolean isScaled = false;
     while (!tokens.get(last + 1).equals("::")) {
-      int innerFirst = first;
-      int innerLast = last;
       first = tokens.extend(first, -1, true);
       last = tokens.extend(last, 1, true);
-      // A product in another branch of a CASE, or in another argument, leaves this value as it is.
-      isScaled |= tokens.haveProduct(first, innerFirst) || tokens.haveProduct(innerLast, last);
       int open = tokens.extend(first, -1, false) - 1;
       String around = tokens.get(first - 1) + " " + tokens.get(last + 1);
       String function = tokens.get(open - 1);
@@ -61,14 +56,14 @@ record Operand(int start, int end, Use use) {
     // Clamp the token indexes, because the SQL may have unbalanced brackets.
     int start = tokens.all().get(Math.max(first, 0)).start();
     int end = tokens.all().get(Math.min(last, tokens.all().size() - 1)).end();
-    String text = code.substring(start, end);
+    String text = code.substring(start, end).replace("(*)", "");
     boolean isCompared =
         tokens.get(first - 1).matches("[=<>]|in|between|and")
             || tokens.get(last + 1).matches("[=<>!]");
     Use use;
     if (text.matches("[(\\s]*_+[)\\s]*")) {
       use = isCompared ? Use.COMPARED : isArgument ? Use.ARGUMENT : Use.OTHER;
-    } else if (isScaled) {
+    } else if (text.contains("*") || text.contains("/")) {
       use = Use.SCALED;
     } else {
       use = text.contains("||") ? Use.JOINED : Use.OTHER;

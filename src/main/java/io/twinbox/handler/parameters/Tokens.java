@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** The words and signs of SQL code. An index outside the code has an empty token. */
 record Tokens(List<MatchResult> all) {
@@ -26,12 +25,6 @@ record Tokens(List<MatchResult> all) {
 
   boolean isName(int i) {
     return get(i).matches("\\w+") && !BOUNDARY.matcher(get(i)).matches();
-  }
-
-  /** Returns whether the tokens in this range multiply or divide, which count(*) does not. */
-  boolean haveProduct(int first, int last) {
-    return IntStream.rangeClosed(first, last)
-        .anyMatch(i -> get(i).matches("[*/]") && !get(i + 1).equals(")"));
   }
 
   /**
