@@ -39,11 +39,14 @@ public final class SwallowedErrors {
           "(?is)\\bWHEN\\b(?=[^;]*\\b(transaction_rollback|serialization_failure)\\b)"
               + "(?=[^;]*\\b(transaction_rollback|deadlock_detected)\\b)[^;]*\\bTHEN\\s+RAISE\\s*;");
 
-  /** Matches the branch of an IF that runs only in a special case, unlike IF NOT or ELSE. */
-  private static final Pattern SPECIAL_CASE =
+  private static final Pattern BRANCH =
       Pattern.compile(
-          "(?is)(?<!\\bEND\\s{1,99})\\b(ELS)?IF\\b(((?!<>|!=|\\bNOT\\b)[^;]){0,300}?)"
-              + "\\bTHEN\\b.*?(?=\\b(ELSE|ELSIF|END\\s+IF)\\b)");
+          "(?is)(?<!\\bEND\\s{1,99})\\b(?:ELS)?IF\\b([^;]*?)\\bTHEN\\b.*?(?=\\b(ELSE|ELSIF|END\\s+IF)\\b)");
+
+  /** Matches a condition that is negated, or that names both a conflict and a deadlock. */
+  private static final Pattern INCLUDES_CONFLICTS =
+      Pattern.compile(
+          "(?is)<>|![=~]|\\b(NOT|DISTINCT)\\b|=\\s*0\\b|'\\^?40\\b|40001.*40P01|40P01.*40001");
 
   private record Function(String name, SqlText source) {}
 
@@ -111,11 +114,13 @@ public final class SwallowedErrors {
   /** Returns this part of the code, without the branches that a conflict may not reach. */
   private static String withoutSpecialCases(SqlText source, int start, int end) {
     String text = source.uncommented().substring(start, end);
-    return SPECIAL_CASE
+    return BRANCH
         .matcher(source.code().substring(start, end))
         .replaceAll(
-            // The codes of conflicts and deadlocks begin with 40.
-            branch -> text.substring(branch.start(2), branch.end(2)).contains("'40") ? "$0" : "");
+            branch ->
+                INCLUDES_CONFLICTS.matcher(text).region(branch.start(1), branch.end(1)).find()
+                    ? "$0"
+                    : "");
   }
 
   private static boolean writes(String code, List<Function> functions) {

@@ -158,6 +158,28 @@ class CheckedUpdatesTest {
         .containsEntry("CamelSqlUpdateCount", count);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1 | WITH one AS (SELECT 3 AS id) UPDATE t SET n = 1 WHERE id IN (TABLE one)
+          2 | SELECT id FROM t WHERE id = 3 FOR UPDATE
+          """)
+  void theUpdateCountIsThatOfTheLastWriteAlthoughAVariableGetsTheResult(
+      int count, String sql, @TempDir Path dir) {
+    handlers.load(
+        dir,
+        """
+        - to: sql:INSERT INTO t VALUES (3, 0), (4, 0)
+        - to: {uri: 'sql:%s', variableReceive: a}
+        """
+            .formatted(sql));
+
+    assertThat(handlers.run("", Map.of()).getMessage().getHeaders())
+        .containsEntry("CamelSqlUpdateCount", count);
+  }
+
   @Test
   void theErrorNamesATriggerThatWritesTheRowElsewhere(@TempDir Path dir) {
     new JdbcTemplate(database)

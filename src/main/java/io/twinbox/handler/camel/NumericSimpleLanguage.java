@@ -8,8 +8,11 @@ import io.twinbox.handler.template.Html;
 import io.twinbox.handler.template.Names;
 import io.twinbox.handler.template.SimpleFunctions;
 import io.twinbox.handler.template.Template;
+import io.twinbox.handler.template.Texts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
@@ -36,6 +39,8 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   private static final Pattern WHOLE_NUMBERS =
       Pattern.compile(
           "\\$(?:simple)?\\{\\s*((?:abs|average|max|min|sum)(?=\\()|[^{}]*(?:[<>]|[!=]=\\s*[\\d-])[^{}]*\\s\\?(?=\\s))");
+
+  private static final Pattern TERNARY = Pattern.compile("\\s\\?\\s");
 
   public static void requireActive(CamelContext camel) {
     if (!(camel.resolveLanguage("simple") instanceof NumericSimpleLanguage)) {
@@ -69,9 +74,25 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
         SimpleFunctions.areUsedIn(expression) || expression.contains("?:")
             ? new ExpressionParser(camel, expression).parseExpression()
             : super.createExpression(text);
-    return hasSimpleFunction(expression) || Html.is(expression)
-        ? new Template(camel, expression, plain)
-        : plain;
+    if (!hasSimpleFunction(expression) && !Html.is(expression)) {
+      return plain;
+    }
+    Template template = new Template(camel, expression, plain);
+    return TERNARY.matcher(expression).find()
+        ? withOneReading(template, expression, plain)
+        : template;
+  }
+
+  /** Camel evaluates the condition of a ternary itself, without {@link #createPredicate}. */
+  private static Expression withOneReading(Template template, String text, Expression plain) {
+    Function<Exchange, Object> result =
+        it -> Absent.allowedIn(() -> Objects.toString(plain.evaluate(it, Object.class), ""));
+    return Texts.wrap(
+        template,
+        exchange -> {
+          UnmatchedXPaths.requireOneReading(text, exchange, result);
+          return template.evaluate(exchange, Object.class);
+        });
   }
 
   @Override
@@ -94,9 +115,8 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       public boolean matches(Exchange exchange) {
         return Absent.allowedIn(
             () -> {
-              boolean result = predicate.matches(exchange);
-              UnmatchedXPaths.requireSameResult(predicate, condition, exchange, result);
-              return result;
+              UnmatchedXPaths.requireOneReading(condition, exchange, predicate::matches);
+              return predicate.matches(exchange);
             });
       }
 

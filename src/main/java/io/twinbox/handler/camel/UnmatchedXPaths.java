@@ -1,14 +1,13 @@
 package io.twinbox.handler.camel;
 
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
-import org.apache.camel.Predicate;
 import org.apache.camel.util.StringHelper;
 
 /**
@@ -39,19 +38,27 @@ public record UnmatchedXPaths(Set<String> targets) {
   }
 
   /** Fails if plain Camel would take another branch, unless the condition tests for null. */
-  static void requireSameResult(
-      Predicate predicate, String condition, Exchange exchange, boolean result) {
-    for (String target : in(exchange)) {
-      String name = "(?is).*\\b" + Pattern.quote(StringHelper.after(target, ".", target));
-      if (condition.matches(name + "\\b.*")
-          && !condition.matches(name + "\\W*\\s[!=]=\\s*(null|true|false)\\b.*")
-          && !Objects.equals(
-              result, withEmptyTexts(exchange, Set.of(target), predicate::matches))) {
-        throw new IllegalArgumentException(
-            "${%s} is null because its XPath has no match, and could be meant to count as an empty text. If so, put the XPath into string(). Otherwise, compare the value with null first"
-                .formatted(target));
-      }
+  static void requireOneReading(
+      String condition, Exchange exchange, Function<Exchange, Object> evaluation) {
+    if (in(exchange).isEmpty()) {
+      return;
     }
+    List<String> unguarded =
+        in(exchange).stream().filter(it -> readsUnguarded(condition, it)).sorted().toList();
+    if (!unguarded.isEmpty()
+        && !evaluation.apply(exchange).equals(withEmptyTexts(exchange, unguarded, evaluation))) {
+      throw new IllegalArgumentException(
+          "${%s} is null because its XPath has no match, and could be meant to count as an empty text. If so, put the XPath into string(). Otherwise, compare the value with null first"
+              .formatted(unguarded.get(0)));
+    }
+  }
+
+  private static boolean readsUnguarded(String condition, String target) {
+    String kind = StringHelper.before(target, ".", "");
+    String name = "\\b" + Pattern.quote(StringHelper.after(target, ".", target));
+    return condition.matches("(?is).*%s\\b.*".formatted(name))
+        && !condition.matches(
+            "(?is).*%ss?\\W+%s\\W*\\s[!=]=\\s*(null|true|false)\\b.*".formatted(kind, name));
   }
 
   private static Set<String> in(Exchange exchange) {
@@ -62,7 +69,7 @@ public record UnmatchedXPaths(Set<String> targets) {
 
   /** Evaluates as plain Camel would, on a copy of the exchange. Returns null if that fails. */
   private static Object withEmptyTexts(
-      Exchange original, Set<String> targets, Function<Exchange, Object> evaluation) {
+      Exchange original, Collection<String> targets, Function<Exchange, Object> evaluation) {
     Exchange copy = original.copy();
     copy.removeProperty(PROPERTY);
     for (String target : targets) {

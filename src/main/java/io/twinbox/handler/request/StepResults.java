@@ -123,8 +123,7 @@ public final class StepResults {
   /** After such a write, Camel would leave the count of an earlier statement in its header. */
   private static boolean hidesCount(SqlEndpoint sql, String variable) {
     String code = new SqlText(sql.getQuery()).code();
-    return code.matches("(?is)[^;]*\\bRETURNING\\b.*")
-        || (variable != null && code.matches("(?is)\\s*(INSERT|UPDATE|DELETE|MERGE)\\b.*"));
+    return code.matches("(?is)[^;]*\\bRETURNING\\b.*") || (variable != null && !returnsRows(sql));
   }
 
   private static boolean returnsRows(SqlEndpoint sql) {

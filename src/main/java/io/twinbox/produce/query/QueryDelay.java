@@ -27,6 +27,10 @@ public final class QueryDelay {
               + CLOCK
               + "(\\([^()]*\\))?\\s*,(?<time>[^;]{1,200}?),\\s*(?<unit>\\w+)\\s*\\)\\s*>=?\\s*(?<count>\\d+)");
 
+  /** Matches a subtraction that is written as DATE_ADD(day, INTERVAL -3 DAY). */
+  private static final Pattern ADDED_NEGATIVE =
+      Pattern.compile("(?i)_ADD(\\s*\\((?:[^()]|\\([^()]*\\)){1,200}?,\\s*INTERVAL\\s+)-");
+
   /**
    * A longer interval is usually an age, as in a reminder after 14 days, rather than a wait for
    * late rows. A condition on a month's end may wait longer.
@@ -42,9 +46,10 @@ public final class QueryDelay {
    * for the clock at all.
    */
   public static Optional<Duration> of(SqlText query) {
+    String subtracting = ADDED_NEGATIVE.matcher(query.uncommented()).replaceAll("_SUB$1");
     SqlText sql =
         new SqlText(
-            AGE.matcher(query.uncommented())
+            AGE.matcher(subtracting)
                 .replaceAll("${time} < CURRENT_TIMESTAMP() - INTERVAL ${count} ${unit}"),
             SqlText.Dialect.BIGQUERY);
     Select select = Select.read(sql);

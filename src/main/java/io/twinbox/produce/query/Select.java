@@ -157,15 +157,17 @@ public final class Select {
           token.inside().stream()
               .filter(Token::isQuery)
               .map(this::subquery)
-              .filter(array -> !array.readsArray())
+              .filter(array -> !readsOwnArray(array))
               .forEach(filters::add);
         }
       }
     }
   }
 
-  private boolean readsArray() {
-    return clause("FROM").stream().limit(1).anyMatch(token -> token.is("UNNEST"));
+  private boolean readsOwnArray(Select subquery) {
+    return subquery.clause("FROM").stream()
+        .limit(1)
+        .anyMatch(token -> token.is("UNNEST") || sources.containsKey(token.qualifier()));
   }
 
   private Select subquery(Token token) {

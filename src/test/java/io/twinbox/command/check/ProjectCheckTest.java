@@ -148,6 +148,7 @@ class ProjectCheckTest {
           false | 0 0 1 * * UTC              | due <= TIMESTAMP_SUB(CURRENT_TIMESTAMP(), INTERVAL 30 DAY)
           false | 0 0 1 * * Europe/Amsterdam | day >= DATE_SUB(CURRENT_DATE(), INTERVAL 90 DAY)
           true  | 0 6 2 * * UTC              | due < cut_off
+          true  | 0 6 2 * * UTC              | day < DATE_ADD(CURRENT_DATE(), INTERVAL -3 DAY)
           true  | 0 6 2 * * UTC              | LAST_DAY(day) < CURRENT_DATE() - INTERVAL 10 DAY
           false | 0 6 2 * * UTC              | day < CURRENT_DATE() AND seen >= CURRENT_DATE() - INTERVAL 7 DAY
           false | 0 6 2 * * UTC              | DATE_TRUNC(day, MONTH) <= DATE_ADD(CURRENT_DATE(), INTERVAL 14 DAY)

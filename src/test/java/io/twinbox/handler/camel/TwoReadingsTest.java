@@ -138,6 +138,10 @@ class TwoReadingsTest {
           setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN setProperty: {name: b, header: a} THEN filter: {simple: "${exchangeProperty.b} regex '.*'", steps: [log: a]} ; string()
           setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: '${header.b}'} THEN filter: {simple: "${header.a} == ''", steps: [log: a]} ; =<doc
           setHeader: {name: a, xpath: //none} THEN filter: {simple: "${header.a.getLength()} == 0", steps: [log: a]} ; string()
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a} != '' || ${header.b} != ''", steps: [log: a]} ; string()
+          setHeader: {name: a, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.a} == ${header.b}", steps: [log: a]} ; =<doc
+          setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "${header.b != '' ? 'some' : 'none'}"} THEN SELECT ; string()
+          setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "${header.b == 'x' ? 'some' : 'none'}"} THEN SELECT ; =[none]
           setBody: {xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${body} == ''", steps: [log: a]} ; string()
           setHeader: {name: a, xpath: {expression: '/doc/*[1]', resultType: java.math.BigDecimal}} THEN SELECT ; =[5.0]
           setHeader: {name: a, xpath: {expression: //empty, resultType: Double}} THEN SELECT    ; not a number
