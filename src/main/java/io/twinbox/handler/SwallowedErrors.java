@@ -101,7 +101,8 @@ public final class SwallowedErrors {
         if (last.group().equalsIgnoreCase("EXCEPTION") && !open.isEmpty()) {
           int begin = open.pop().end();
           String handlers = source.code().substring(last.end(), word.start());
-          if (CATCHES_ALL.matcher(withoutSpecialCases(source, last.end(), word.start())).find()
+          String withTexts = source.uncommented().substring(last.end(), word.start());
+          if (CATCHES_ALL.matcher(withoutSpecialCases(handlers, withTexts)).find()
               && !PASSES_CONFLICTS_ON.matcher(handlers).find()) {
             blocks.add(source.uncommented().substring(begin, last.start()));
           }
@@ -111,14 +112,13 @@ public final class SwallowedErrors {
     return blocks;
   }
 
-  /** Returns this part of the code, without the branches that a conflict may not reach. */
-  private static String withoutSpecialCases(SqlText source, int start, int end) {
-    String text = source.uncommented().substring(start, end);
+  /** Returns the code without the branches that a conflict may not reach. */
+  private static String withoutSpecialCases(String code, String withTexts) {
     return BRANCH
-        .matcher(source.code().substring(start, end))
+        .matcher(code)
         .replaceAll(
             branch ->
-                INCLUDES_CONFLICTS.matcher(text).region(branch.start(1), branch.end(1)).find()
+                INCLUDES_CONFLICTS.matcher(withTexts).region(branch.start(1), branch.end(1)).find()
                     ? "$0"
                     : "");
   }
