@@ -93,9 +93,14 @@ class Hawtio {
       @Override
       public void addResourceHandlers(ResourceHandlerRegistry registry) {
         registry
+            .addResourceHandler(PATH + "/static/**")
+            .addResourceLocations("classpath:/hawtio-static/static/")
+            .setCacheControl(CacheControl.noCache());
+        registry
             .addResourceHandler(PATH + "/**")
             .addResourceLocations("classpath:/hawtio-static/")
-            .setCacheControl(CacheControl.noCache())
+            // Otherwise, Back after a logout opens the stored page instead of the login.
+            .setCacheControl(CacheControl.noStore())
             .resourceChain(false)
             .addResolver(new IndexForPages())
             .addTransformer(

@@ -17,11 +17,12 @@ public final class Chromium {
 
   private Chromium() {}
 
-  public static ChromeDriver start() {
+  public static ChromeDriver start(String... arguments) {
     assumeTrue(PROGRAM.canExecute() && DRIVER.canExecute(), "Chromium is not installed");
     ChromeOptions options =
         new ChromeOptions()
             .setBinary(PROGRAM)
+            .addArguments(arguments)
             .addArguments("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run")
             .addArguments(
                 "--disable-background-networking", "--disable-component-update", "--disable-sync");

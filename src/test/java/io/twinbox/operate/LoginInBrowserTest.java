@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
@@ -77,9 +77,10 @@ class LoginInBrowserTest extends TwinboxTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aLoginKeepsItsLinkAndALogoutClearsEveryTab(boolean personal) throws Exception {
-    browser = Chromium.start();
+  @CsvSource({"false, disable", "true, enable"})
+  void aLoginKeepsItsLinkAndALogoutClearsEveryTab(boolean personal, String backForwardCache)
+      throws Exception {
+    browser = Chromium.start("--%s-features=BackForwardCache".formatted(backForwardCache));
     storeDeadLetter();
     try (LocalIssuer issuer = new LocalIssuer();
         TwinboxProcess twinbox =
@@ -106,10 +107,10 @@ class LoginInBrowserTest extends TwinboxTest {
       click("Log out");
       see(personal ? "You are logged out" : "You have been signed out");
       browser.navigate().back();
-      eventually().until(() -> browser.getCurrentUrl().endsWith("/login"));
+      seeLogin();
 
       browser.switchTo().window(second);
-      eventually().until(() -> browser.getCurrentUrl().endsWith("/login"));
+      seeLogin();
       open(twinbox, "/twinbox");
       assertThat(browser.getCurrentUrl()).endsWith("/login");
     } finally {
@@ -181,6 +182,10 @@ class LoginInBrowserTest extends TwinboxTest {
 
   private void see(String... texts) {
     eventually().ignoreExceptions().untilAsserted(() -> assertThat(text()).contains(texts));
+  }
+
+  private void seeLogin() {
+    eventually().untilAsserted(() -> assertThat(browser.getCurrentUrl()).endsWith("/login"));
   }
 
   private String text() {
