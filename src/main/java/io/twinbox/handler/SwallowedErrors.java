@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -34,19 +35,19 @@ public final class SwallowedErrors {
       Pattern.compile(
           "(?is)\\bOTHERS\\b(?!.*\\bRAISE\\b(?!\\s+(DEBUG|LOG|INFO|NOTICE|WARNING)\\b))");
 
-  private static final Pattern PASSES_CONFLICTS_ON =
-      Pattern.compile(
-          "(?is)\\bWHEN\\b(?=[^;]*\\b(transaction_rollback|serialization_failure)\\b)"
-              + "(?=[^;]*\\b(transaction_rollback|deadlock_detected)\\b)[^;]*\\bTHEN\\s+RAISE\\s*;");
+  private static final String RAISES =
+      "(?is).*\\bWHEN\\b[^;]*\\b(transaction_rollback|%s)\\b[^;]*\\bTHEN\\s+RAISE\\s*;.*";
 
   private static final Pattern BRANCH =
       Pattern.compile(
           "(?is)(?<!\\bEND\\s{1,99})\\b(?:ELS)?IF\\b([^;]*?)\\bTHEN\\b.*?(?=\\b(ELSE|ELSIF|END\\s+IF)\\b)");
 
-  /** Matches a condition that is negated, or that names both a conflict and a deadlock. */
-  private static final Pattern INCLUDES_CONFLICTS =
-      Pattern.compile(
-          "(?is)<>|![=~]|\\b(NOT|DISTINCT)\\b|=\\s*0\\b|'\\^?40\\b|40001.*40P01|40P01.*40001");
+  private static final Pattern NEGATION =
+      Pattern.compile("(?i)<>|![=~]|\\b(NOT|DISTINCT)\\b|=\\s*0\\b");
+
+  /** Matches the codes of both a conflict and a deadlock, or their class. */
+  private static final Pattern BOTH_CODES =
+      Pattern.compile("(?is)'\\^?40(\\b|_)|40001.*40P01|40P01.*40001");
 
   private record Function(String name, SqlText source) {}
 
@@ -103,7 +104,8 @@ public final class SwallowedErrors {
           String handlers = source.code().substring(last.end(), word.start());
           String withTexts = source.uncommented().substring(last.end(), word.start());
           if (CATCHES_ALL.matcher(withoutSpecialCases(handlers, withTexts)).find()
-              && !PASSES_CONFLICTS_ON.matcher(handlers).find()) {
+              && !Stream.of("serialization_failure", "deadlock_detected")
+                  .allMatch(error -> handlers.matches(RAISES.formatted(error)))) {
             blocks.add(source.uncommented().substring(begin, last.start()));
           }
         }
@@ -117,10 +119,15 @@ public final class SwallowedErrors {
     return BRANCH
         .matcher(code)
         .replaceAll(
-            branch ->
-                INCLUDES_CONFLICTS.matcher(withTexts).region(branch.start(1), branch.end(1)).find()
-                    ? "$0"
-                    : "");
+            branch -> {
+              String condition = withTexts.substring(branch.start(1), branch.end(1));
+              boolean namesConflict = condition.matches("(?s).*'\\W*40.*");
+              boolean isReached =
+                  NEGATION.matcher(branch.group(1)).find()
+                      ? condition.contains("'") && !namesConflict
+                      : namesConflict && BOTH_CODES.matcher(withTexts).find();
+              return isReached ? "$0" : "";
+            });
   }
 
   private static boolean writes(String code, List<Function> functions) {

@@ -12,7 +12,6 @@ import io.twinbox.handler.template.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
@@ -78,21 +77,29 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       return plain;
     }
     Template template = new Template(camel, expression, plain);
-    return TERNARY.matcher(expression).find()
-        ? withOneReading(template, expression, plain)
-        : template;
+    return TERNARY.matcher(expression).find() ? withOneReading(template, expression) : template;
   }
 
   /** Camel evaluates the condition of a ternary itself, without {@link #createPredicate}. */
-  private static Expression withOneReading(Template template, String text, Expression plain) {
-    Function<Exchange, Object> result =
-        it -> Absent.allowedIn(() -> Objects.toString(plain.evaluate(it, Object.class), ""));
+  private Expression withOneReading(Template template, String text) {
+    // The placeholders after an init block need its variables, so they cannot be tried alone.
+    List<String> parts =
+        text.contains("$init{") ? List.of(text) : Template.functions(getCamelContext(), text);
+    List<String> ternaries = parts.stream().filter(TERNARY.asPredicate()).toList();
     return Texts.wrap(
         template,
         exchange -> {
-          UnmatchedXPaths.requireOneReading(text, exchange, result);
+          for (String ternary : ternaries) {
+            UnmatchedXPaths.requireOneReading(ternary, exchange, it -> textOf(ternary, it));
+          }
           return template.evaluate(exchange, Object.class);
         });
+  }
+
+  private String textOf(String ternary, Exchange exchange) {
+    Expression plain = new ExpressionParser(getCamelContext(), ternary).parseExpression();
+    plain.init(getCamelContext());
+    return Absent.allowedIn(() -> Objects.toString(plain.evaluate(exchange, Object.class), ""));
   }
 
   @Override

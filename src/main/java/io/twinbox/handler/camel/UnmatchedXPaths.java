@@ -45,8 +45,13 @@ public record UnmatchedXPaths(Set<String> targets) {
     }
     List<String> unguarded =
         in(exchange).stream().filter(it -> readsUnguarded(condition, it)).sorted().toList();
-    if (!unguarded.isEmpty()
-        && !evaluation.apply(exchange).equals(withEmptyTexts(exchange, unguarded, evaluation))) {
+    if (unguarded.isEmpty()) {
+      return;
+    }
+    Object result = evaluation.apply(exchange);
+    // A result that changes by itself, such as the time, cannot be compared.
+    if (!result.equals(withEmptyTexts(exchange, unguarded, evaluation))
+        && result.equals(evaluation.apply(exchange))) {
       throw new IllegalArgumentException(
           "${%s} is null because its XPath has no match, and could be meant to count as an empty text. If so, put the XPath into string(). Otherwise, compare the value with null first"
               .formatted(unguarded.get(0)));
@@ -54,11 +59,12 @@ public record UnmatchedXPaths(Set<String> targets) {
   }
 
   private static boolean readsUnguarded(String condition, String target) {
-    String kind = StringHelper.before(target, ".", "");
+    String kind = StringHelper.before(target, ".", "").replace("exchangeProperty", "propert");
     String name = "\\b" + Pattern.quote(StringHelper.after(target, ".", target));
     return condition.matches("(?is).*%s\\b.*".formatted(name))
         && !condition.matches(
-            "(?is).*%ss?\\W+%s\\W*\\s[!=]=\\s*(null|true|false)\\b.*".formatted(kind, name));
+            "(?is).*%s\\w*\\W+%s(,\\s*[\\w.]+)?\\W*\\s[!=]=\\s*(null|true|false)\\b.*"
+                .formatted(kind, name));
   }
 
   private static Set<String> in(Exchange exchange) {

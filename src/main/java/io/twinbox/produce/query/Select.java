@@ -167,7 +167,13 @@ public final class Select {
   private boolean readsOwnArray(Select subquery) {
     return subquery.clause("FROM").stream()
         .limit(1)
-        .anyMatch(token -> token.is("UNNEST") || sources.containsKey(token.qualifier()));
+        .anyMatch(token -> token.is("UNNEST") || isColumnOfSource(token));
+  }
+
+  /** A name in backticks is a table, even if its dataset is named like a source. */
+  private boolean isColumnOfSource(Token token) {
+    boolean hasBackticks = token.end() - token.position() > token.text().length();
+    return !hasBackticks && !token.qualifier().isEmpty() && sources.containsKey(token.qualifier());
   }
 
   private Select subquery(Token token) {
