@@ -121,11 +121,10 @@ public final class SwallowedErrors {
         .replaceAll(
             branch -> {
               String condition = withTexts.substring(branch.start(1), branch.end(1));
-              boolean namesConflict = condition.matches("(?s).*'\\W*40.*");
               boolean isReached =
-                  NEGATION.matcher(branch.group(1)).find()
-                      ? condition.contains("'") && !namesConflict
-                      : namesConflict && BOTH_CODES.matcher(withTexts).find();
+                  BOTH_CODES.matcher(condition).find()
+                      || (NEGATION.matcher(branch.group(1)).find()
+                          && !condition.matches("(?s).*40(001|P01).*"));
               return isReached ? "$0" : "";
             });
   }

@@ -45,13 +45,8 @@ public record UnmatchedXPaths(Set<String> targets) {
     }
     List<String> unguarded =
         in(exchange).stream().filter(it -> readsUnguarded(condition, it)).sorted().toList();
-    if (unguarded.isEmpty()) {
-      return;
-    }
-    Object result = evaluation.apply(exchange);
-    // A result that changes by itself, such as the time, cannot be compared.
-    if (!result.equals(withEmptyTexts(exchange, unguarded, evaluation))
-        && result.equals(evaluation.apply(exchange))) {
+    if (!unguarded.isEmpty()
+        && !evaluation.apply(exchange).equals(withEmptyTexts(exchange, unguarded, evaluation))) {
       throw new IllegalArgumentException(
           "${%s} is null because its XPath has no match, and could be meant to count as an empty text. If so, put the XPath into string(). Otherwise, compare the value with null first"
               .formatted(unguarded.get(0)));

@@ -144,7 +144,7 @@ class TwoReadingsTest {
           setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "${header.b == 'x' ? 'some' : 'none'}"} THEN SELECT ; =[none]
           setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "${header.b == 'x' ? 'some' : 'none'} ${uuid}"} THEN SELECT ; =[none
           setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "${header.b != '' ? 'some' : 'none'} ${uuid}"} THEN SELECT ; string()
-          setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "id ${header.b == 'x' ? 'some' : ${uuid}}"} THEN SELECT ; =[id
+          setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "${header.b != '' ? ${uuid} : 'none'}"} THEN SELECT ; string()
           setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "${header.b == null ? 'a' : 'b'}${header.b != '' ? 'c' : 'd'}"} THEN SELECT ; string()
           setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${headerAs(b,String)} != null", steps: [log: a]} ; =<doc
           setProperty: {name: b, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${exchange.getProperty('b')} != null", steps: [log: a]} ; =<doc
