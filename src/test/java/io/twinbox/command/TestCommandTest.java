@@ -1,6 +1,7 @@
 package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.boot.logging.LoggingSystem.ROOT_LOGGER_NAME;
 
 import io.twinbox.TwinboxApplication;
 import io.twinbox.local.LocalPostgres;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -429,6 +432,40 @@ class TestCommandTest {
                     stock: [{item: chair, reserved: 7}, {item: table, reserved: null}]
                 """))
         .startsWith("ok      only one is paid");
+  }
+
+  @Test
+  void aLogStepThatWouldFailTheMessageFailsTheTest() throws IOException {
+    file(
+        "handle.camel.yaml",
+        """
+        - from:
+            uri: direct:handle
+            steps:
+              - unmarshal: {json: {}}
+              - log: {message: "${body[item].noSuchMethod()}", loggingLevel: DEBUG}
+              - log: "Reserving ${body[item].trim()}, ${body[note]}"
+              - to: sql:file:{{twinbox.topic-dir}}/reserve.sql
+        """);
+    LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
+    LogLevel level = logging.getLoggerConfiguration(ROOT_LOGGER_NAME).getConfiguredLevel();
+    // As in every command.
+    logging.setLogLevel(ROOT_LOGGER_NAME, LogLevel.OFF);
+    try {
+      assertThat(
+              test(
+                  """
+                  - name: a text is logged
+                    events: [{payload: {item: chair, quantity: 2}}]
+                    expect: {stock: [{item: chair}]}
+                  - name: a number cannot be trimmed
+                    events: [{payload: {item: 7, quantity: 2}}]
+                    error: trim
+                  """))
+          .endsWith("\n2 passed\n");
+    } finally {
+      logging.setLogLevel(ROOT_LOGGER_NAME, level);
+    }
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.twinbox.command.test;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.config.KeyProperties;
@@ -42,6 +45,7 @@ final class HandlerRunner implements AutoCloseable {
     this.database = database;
     keys = new MessageKey(KeyProperties.of(settings));
     camel = TopicCamel.create(settings, database.connection);
+    camel.getRegistry().bind("silentLog", silentLog());
     ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
     UnsetSettings.of(folder, settings).fillForTest(settings);
     call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
@@ -52,6 +56,16 @@ final class HandlerRunner implements AutoCloseable {
     bindBeansOfApply();
     folder.loadApply();
     folder.startWithCamel();
+  }
+
+  /**
+   * Returns a logger that is enabled but writes nothing. Commands turn logging off, so Camel would
+   * skip a {@code log} step whose expression fails the message in production.
+   */
+  private static Logger silentLog() {
+    Logger log = new LoggerContext().getLogger("handler");
+    log.setLevel(Level.INFO);
+    return log;
   }
 
   private void bindBeansOfApply() {
