@@ -43,19 +43,17 @@ public class TwinboxApplication {
     // A shutdown hook waits for the start, which may wait for the database for minutes. So it is
     // added just before the routes start. Until then there is no work to finish.
     application.setRegisterShutdownHook(false);
-    application.addInitializers(
-        (GenericApplicationContext starting) ->
-            starting.registerBean(
-                SmartInitializingSingleton.class, () -> starting::registerShutdownHook));
-    application.addInitializers(
-        starting -> {
-          ConfigurableEnvironment settings = starting.getEnvironment();
-          if (settings.containsProperty(CommandSettings.IS_COMMAND)) {
-            settings
-                .getPropertySources()
-                .addAfter("commandLineArgs", CommandSettings.ownVariables(settings));
-          }
-        });
+    application.addInitializers((GenericApplicationContext starting) ->
+        starting.registerBean(
+            SmartInitializingSingleton.class, () -> starting::registerShutdownHook));
+    application.addInitializers(starting -> {
+      ConfigurableEnvironment settings = starting.getEnvironment();
+      if (settings.containsProperty(CommandSettings.IS_COMMAND)) {
+        settings
+            .getPropertySources()
+            .addAfter("commandLineArgs", CommandSettings.ownVariables(settings));
+      }
+    });
     ConfigurableApplicationContext context;
     try {
       context = application.run(args);

@@ -75,12 +75,12 @@ class ArchiveIT {
           0,
           inProject
               + """
-          emit --topic orders '{"id": "A-1", "amount": "12.50"}' --attribute type=created --event-key INV-1""");
+              emit --topic orders '{"id": "A-1", "amount": "12.50"}' --attribute type=created --event-key INV-1\
+              """);
       Patience.whileAProcessStarts()
-          .untilAsserted(
-              () ->
-                  assertThat(run(0, inProject + "search --for INV-1"))
-                      .containsPattern("orders-ledger\\s+(state +)?applied"));
+          .untilAsserted(() ->
+              assertThat(run(0, inProject + "search --for INV-1"))
+                  .containsPattern("orders-ledger\\s+(state +)?applied"));
 
       run(0, inProject + "emit orders invalid");
       Patience.whileAProcessStarts()
@@ -114,11 +114,11 @@ class ArchiveIT {
             run(
                 0,
                 """
-        chmod u+w .cache/twinbox/*
-        dd if=/dev/zero of="$(ls .cache/twinbox/*)" bs=1024 seek=2000 count=9000 conv=notrunc 2>/dev/null
-        twinbox --version
-        rm -r .cache
-        """))
+                chmod u+w .cache/twinbox/*
+                dd if=/dev/zero of="$(ls .cache/twinbox/*)" bs=1024 seek=2000 count=9000 conv=notrunc 2>/dev/null
+                twinbox --version
+                rm -r .cache
+                """))
         .isEqualTo(version);
     assertThat(run(0, "CI= HOME=/dev/null twinbox --version")).isEqualTo(version);
   }
@@ -141,11 +141,11 @@ class ArchiveIT {
             run(
                 127,
                 """
-        mkdir -p old/bin
-        printf '#!/bin/sh\\necho %s' "'java full version \\"1.8.0\\"'" >old/bin/java
-        chmod +x old/bin/java
-        JAVA_HOME=old twinbox
-        """))
+                mkdir -p old/bin
+                printf '#!/bin/sh\\necho %s' "'java full version \\"1.8.0\\"'" >old/bin/java
+                chmod +x old/bin/java
+                JAVA_HOME=old twinbox
+                """))
         .contains("is version 1.8.0");
   }
 
@@ -163,15 +163,15 @@ class ArchiveIT {
             run(
                 0,
                 """
-        set +e
-        source 'my tools/completion.sh'
-        for COMP_LINE in 'twinbox inbox-rep' 'twinbox search --cons'; do
-          COMP_WORDS=($COMP_LINE)
-          COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
-          _complete_twinbox 2>/dev/null
-          echo "${COMPREPLY[@]}"
-        done
-        """))
+                set +e
+                source 'my tools/completion.sh'
+                for COMP_LINE in 'twinbox inbox-rep' 'twinbox search --cons'; do
+                  COMP_WORDS=($COMP_LINE)
+                  COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+                  _complete_twinbox 2>/dev/null
+                  echo "${COMPREPLY[@]}"
+                done
+                """))
         .isEqualTo("inbox-replay\n--consumer\n");
   }
 

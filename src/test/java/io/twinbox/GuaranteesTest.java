@@ -37,10 +37,9 @@ class GuaranteesTest {
 
     assertThat(Guarantees.rows())
         .isNotEmpty()
-        .filteredOn(
-            row ->
-                row.tests().stream()
-                    .noneMatch(test -> classes.stream().anyMatch(type -> runsInCi(type, test))))
+        .filteredOn(row ->
+            row.tests().stream()
+                .noneMatch(test -> classes.stream().anyMatch(type -> runsInCi(type, test))))
         .as("guarantees without a test that mvn -Pci verify runs")
         .isEmpty();
   }
@@ -70,9 +69,8 @@ class GuaranteesTest {
     return findRepeatableAnnotations(element, Tag.class).stream()
             .anyMatch(tag -> tag.value().equals("long"))
         || Stream.of(element.getAnnotations())
-            .anyMatch(
-                annotation ->
-                    annotation.annotationType().getSimpleName().matches("(Dis|En)abled.*"));
+            .anyMatch(annotation ->
+                annotation.annotationType().getSimpleName().matches("(Dis|En)abled.*"));
   }
 
   private static List<Class<?>> testClasses() throws IOException {

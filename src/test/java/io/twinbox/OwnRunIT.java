@@ -43,9 +43,8 @@ class OwnRunIT {
       one.kill9();
       Patience.whileAProcessStarts().until(() -> Files.notExists(Path.of(row[1])));
       Patience.whileAProcessStarts()
-          .untilAsserted(
-              () ->
-                  assertThatIOException().isThrownBy(() -> new Socket("127.0.0.1", port).close()));
+          .untilAsserted(() ->
+              assertThatIOException().isThrownBy(() -> new Socket("127.0.0.1", port).close()));
       assertThat(run(2, first, "emit", "orders", "{}")).contains("first is not running");
       assertThat(run(3, first, "status")).contains("first is not running");
     }

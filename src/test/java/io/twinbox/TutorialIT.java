@@ -194,11 +194,10 @@ class TutorialIT {
     String pattern =
         comparable(shown)
             .lines()
-            .map(
-                line ->
-                    line.equals("…")
-                        ? "(?:.*\n)*"
-                        : Pattern.quote(line).replace("…", "\\E.*\\Q") + "\n")
+            .map(line ->
+                line.equals("…")
+                    ? "(?:.*\n)*"
+                    : Pattern.quote(line).replace("…", "\\E.*\\Q") + "\n")
             .collect(joining());
     assertThat(comparable(actual).matches(pattern))
         .withFailMessage("$ %s%nprints:%n%s%nbut the page shows:%n%s", command, actual, shown)
@@ -223,11 +222,10 @@ class TutorialIT {
   private static void click(WebDriver browser, String element, String text) {
     patiently()
         .ignoreExceptionsInstanceOf(WebDriverException.class)
-        .untilAsserted(
-            () ->
-                browser
-                    .findElement(By.xpath("%s[starts-with(., '%s')]".formatted(element, text)))
-                    .click());
+        .untilAsserted(() ->
+            browser
+                .findElement(By.xpath("%s[starts-with(., '%s')]".formatted(element, text)))
+                .click());
   }
 
   private static void see(WebDriver browser, String text) {

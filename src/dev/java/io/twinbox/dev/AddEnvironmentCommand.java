@@ -114,9 +114,8 @@ final class AddEnvironmentCommand implements Callable<Integer> {
   private String overlay() {
     String folders =
         first.foldersWithPods().stream()
-            .map(
-                folder ->
-                    "  - " + Folders.absolute(dir).relativize(Folders.absolute(folder)) + "\n")
+            .map(folder ->
+                "  - " + Folders.absolute(dir).relativize(Folders.absolute(folder)) + "\n")
             .collect(Collectors.joining());
     String overlay =
         withSettings(template("project.kustomization.yaml"))

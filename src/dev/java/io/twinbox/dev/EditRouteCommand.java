@@ -37,10 +37,9 @@ final class EditRouteCommand implements Callable<Integer> {
   public Integer call() throws IOException, SQLException {
     EditableRoute route =
         EditableRoute.named(name)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "Only the routes produce, publish, consume and apply can be copied (docs/edit-built-in-routes.md)."));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "Only the routes produce, publish, consume and apply can be copied (docs/edit-built-in-routes.md)."));
     if (!Files.isDirectory(folder) || new RouteCopyCheck().misplaced(route, folder).isPresent()) {
       throw new IllegalArgumentException(
           "%s does not run the route %s. Pass %s."

@@ -87,11 +87,11 @@ final class RunCommand implements Callable<Integer>, ProjectRun.Guide {
           .printf(
               """
 
-      In another terminal, in %s:
-        Emit an event     %s TOPIC 'PAYLOAD' --attribute NAME=VALUE
-        Look at a table   %s 'SELECT * FROM ...'
-      Edit any file while this runs. Ctrl-C stops everything and deletes the data.
-      """,
+              In another terminal, in %s:
+                Emit an event     %s TOPIC 'PAYLOAD' --attribute NAME=VALUE
+                Look at a table   %s 'SELECT * FROM ...'
+              Edit any file while this runs. Ctrl-C stops everything and deletes the data.
+              """,
               Folders.project(folders.get(0)).orElse(Folders.absolute(folders.get(0))),
               TwinboxDev.command("emit"),
               TwinboxDev.command("sql"));

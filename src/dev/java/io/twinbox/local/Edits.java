@@ -35,13 +35,11 @@ final class Edits {
     /** Returns the folders to restart. A copied route affects only the folder that it is in. */
     List<Folder> affected(List<Folder> folders) {
       return folders.stream()
-          .filter(
-              folder ->
-                  files.stream()
-                      .anyMatch(
-                          file ->
-                              !Folders.name(file).matches(COPIED_ROUTES)
-                                  || Folders.isSame(Folders.above(file), folder.dir())))
+          .filter(folder ->
+              files.stream()
+                  .anyMatch(file ->
+                      !Folders.name(file).matches(COPIED_ROUTES)
+                          || Folders.isSame(Folders.above(file), folder.dir())))
           .toList();
     }
   }

@@ -97,14 +97,12 @@ final class LocalTwinboxes {
         List.of(MAX_ATTEMPTS, "twinbox.produce.interval", "twinbox.operate.show-payloads")) {
       TopicSettings.inFile(own, name)
           .map(own::resolvePlaceholders)
-          .filter(
-              value ->
-                  !arguments.containsKey(name) && !value.equals(settings.getOrDefault(name, value)))
-          .ifPresent(
-              value ->
-                  out.printf(
-                      "note: %s runs here with %s=%s. To use your own value, add --%2$s=%s%n",
-                      folder.dir(), name, settings.get(name), value));
+          .filter(value ->
+              !arguments.containsKey(name) && !value.equals(settings.getOrDefault(name, value)))
+          .ifPresent(value ->
+              out.printf(
+                  "note: %s runs here with %s=%s. To use your own value, add --%2$s=%s%n",
+                  folder.dir(), name, settings.get(name), value));
     }
   }
 

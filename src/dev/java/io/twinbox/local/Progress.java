@@ -105,14 +105,13 @@ final class Progress {
 
   private Counts counts() {
     return sql(COUNTS)
-        .query(
-            (row, number) -> {
-              List<Long> columns = new ArrayList<>();
-              columns.add(row.getLong("emitted"));
-              columns.add(row.getLong("published"));
-              columns.addAll(List.of((Long[]) row.getArray("applied").getArray()));
-              return new Counts(columns, row.getLong("unfinished"));
-            })
+        .query((row, number) -> {
+          List<Long> columns = new ArrayList<>();
+          columns.add(row.getLong("emitted"));
+          columns.add(row.getLong("published"));
+          columns.addAll(List.of((Long[]) row.getArray("applied").getArray()));
+          return new Counts(columns, row.getLong("unfinished"));
+        })
         .single();
   }
 

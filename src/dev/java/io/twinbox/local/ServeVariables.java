@@ -27,11 +27,10 @@ final class ServeVariables {
     boolean isInTopics =
         roots.stream()
             .map(Folders::absolute)
-            .allMatch(
-                root ->
-                    Folders.project(root)
-                        .filter(top -> root.startsWith(top.resolve("topics")))
-                        .isPresent());
+            .allMatch(root ->
+                Folders.project(root)
+                    .filter(top -> root.startsWith(top.resolve("topics")))
+                    .isPresent());
     return Shell.program() + (isInTopics ? " serve topics" : " serve");
   }
 

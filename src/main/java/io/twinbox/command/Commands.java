@@ -184,11 +184,10 @@ public final class Commands {
     line.registerConverter(Instant.class, Input::time);
     line.setParameterExceptionHandler(
         (mistake, arguments) -> selected.retry(mistake).orElseGet(() -> Input.explain(mistake)));
-    line.setExecutionStrategy(
-        parsed -> {
-          run.find(parsed.subcommand());
-          return selected.run().orElseGet(() -> execute(parsed, environment));
-        });
+    line.setExecutionStrategy(parsed -> {
+      run.find(parsed.subcommand());
+      return selected.run().orElseGet(() -> execute(parsed, environment));
+    });
     line.setExecutionExceptionHandler(
         (thrown, command, parsed) -> explain(thrown, command, environment));
     return line;

@@ -47,11 +47,10 @@ public final class NightlyReconcile {
               "",
               isScheduled ? NIGHTLY : new Schedule("on-demand"));
       ticks.runIfRequested(() -> reconcile(folderSettings, folderPool, consumer, isScheduled));
-      ticks.runIfDue(
-          () -> {
-            reconcile(folderSettings, folderPool, consumer, true);
-            return true;
-          });
+      ticks.runIfDue(() -> {
+        reconcile(folderSettings, folderPool, consumer, true);
+        return true;
+      });
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {

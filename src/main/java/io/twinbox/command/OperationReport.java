@@ -122,12 +122,11 @@ record OperationReport(Environment environment, SqlFile file) {
         .filter(group -> "failing".equals(group.get("state")))
         .filter(group -> String.valueOf(group.get("repairs")).startsWith("inbox-replay"))
         .findFirst()
-        .ifPresent(
-            group ->
-                err.printf(
-                    "To retry a group of failing messages now, pass its id. For example:%n  %s inbox-replay %s --ids=%s --reason=WHY --yes%n",
-                    Shell.inSameFolder(environment),
-                    Shell.quote("--consumer=" + group.get("name")),
-                    group.get("group")));
+        .ifPresent(group ->
+            err.printf(
+                "To retry a group of failing messages now, pass its id. For example:%n  %s inbox-replay %s --ids=%s --reason=WHY --yes%n",
+                Shell.inSameFolder(environment),
+                Shell.quote("--consumer=" + group.get("name")),
+                group.get("group")));
   }
 }

@@ -158,11 +158,9 @@ final class PreviewReport {
       Map<String, Object> row = new LinkedHashMap<>();
       group.by.forEach((field, value) -> row.put(field, Objects.toString(value, "(none)")));
       row.put("new events", new Figure("%,d".formatted(group.events)));
-      group.sums.forEach(
-          (field, sum) ->
-              row.put(
-                  "sum of " + field,
-                  ReconcileReport.number(sum == null ? null : new BigDecimal(sum))));
+      group.sums.forEach((field, sum) ->
+          row.put(
+              "sum of " + field, ReconcileReport.number(sum == null ? null : new BigDecimal(sum))));
       rows.add(row);
     }
     if (!rows.isEmpty()) {
@@ -172,11 +170,10 @@ final class PreviewReport {
     if (groupCount > rows.size()) {
       out.printf("Showing %,d of %,d groups. --limit=%2$d shows all.%n", rows.size(), groupCount);
     }
-    notAdded.forEach(
-        (field, events) ->
-            out.printf(
-                "Warning: %s is missing or not a number in %,d of the new events, so the sums leave those out.%n",
-                field, events));
+    notAdded.forEach((field, events) ->
+        out.printf(
+            "Warning: %s is missing or not a number in %,d of the new events, so the sums leave those out.%n",
+            field, events));
   }
 
   void writeCsv(Connection outbox, Writer out) throws IOException, SQLException {

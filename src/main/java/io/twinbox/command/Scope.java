@@ -83,12 +83,11 @@ final class Scope {
   private static boolean hasFoundAll(Result result) {
     return !result.rows().isEmpty()
         && result.rows().stream()
-            .noneMatch(
-                row ->
-                    row.containsKey("outbox")
-                        && row.get("topic") == null
-                        && row.get("dead_letter") == null
-                        && row.get("applied_at") == null);
+            .noneMatch(row ->
+                row.containsKey("outbox")
+                    && row.get("topic") == null
+                    && row.get("dead_letter") == null
+                    && row.get("applied_at") == null);
   }
 
   /** Returns a note that says which topics or consumers the result covers, or null. */

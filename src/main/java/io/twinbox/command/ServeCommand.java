@@ -119,12 +119,11 @@ final class ServeCommand implements Callable<Integer> {
       if (folders.get(settings).contains(RouteSets.RECONCILE)) {
         own.addAll(TotalsFiles.mistakesIn(dir));
       }
-      own.forEach(
-          found ->
-              findings.add(
-                  found.file().isEmpty()
-                      ? new Finding(dir + ": " + found.problem(), found.remedy())
-                      : found));
+      own.forEach(found ->
+          findings.add(
+              found.file().isEmpty()
+                  ? new Finding(dir + ": " + found.problem(), found.remedy())
+                  : found));
     }
     return findings;
   }

@@ -147,9 +147,8 @@ final class TestCommand implements Callable<Integer> {
           .map(Result::skipped)
           .filter(Objects::nonNull)
           .distinct()
-          .forEach(
-              reason ->
-                  remarks.warn(SKIPPED.formatted(reason, Shell.program(), Shell.quote(folder))));
+          .forEach(reason ->
+              remarks.warn(SKIPPED.formatted(reason, Shell.program(), Shell.quote(folder))));
     }
     if (report != null) {
       JUnitReport.write(report, all);

@@ -131,11 +131,10 @@ final class HiddenCharacterCheck {
         + "="
         + value
             .chars()
-            .mapToObj(
-                c ->
-                    c > ' ' && c <= '~' && "\"'`\\#!".indexOf(c) < 0
-                        ? String.valueOf((char) c)
-                        : "\\u%04x".formatted(c))
+            .mapToObj(c ->
+                c > ' ' && c <= '~' && "\"'`\\#!".indexOf(c) < 0
+                    ? String.valueOf((char) c)
+                    : "\\u%04x".formatted(c))
             .collect(Collectors.joining());
   }
 }

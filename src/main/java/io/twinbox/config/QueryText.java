@@ -129,18 +129,17 @@ public final class QueryText {
   public String relocate(String error) {
     return POSITION
         .matcher(error)
-        .replaceFirst(
-            at -> {
-              int column = Integer.parseInt(at.group(2));
-              int shift = 0;
-              for (Replacement name : replacements) {
-                if (name.line == Integer.parseInt(at.group(1)) && name.column < column) {
-                  int passed = column - name.column;
-                  shift += passed < name.length ? passed : name.length - name.originalLength;
-                }
-              }
-              return at.group(1) + ":" + (column - shift);
-            });
+        .replaceFirst(at -> {
+          int column = Integer.parseInt(at.group(2));
+          int shift = 0;
+          for (Replacement name : replacements) {
+            if (name.line == Integer.parseInt(at.group(1)) && name.column < column) {
+              int passed = column - name.column;
+              shift += passed < name.length ? passed : name.length - name.originalLength;
+            }
+          }
+          return at.group(1) + ":" + (column - shift);
+        });
   }
 
   @Override

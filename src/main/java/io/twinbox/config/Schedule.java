@@ -89,11 +89,10 @@ public final class Schedule {
             change -> zone.getRules().nextTransition(change.getInstant()))
         .limit(CLOCK_CHANGES)
         .filter(ZoneOffsetTransition::isGap)
-        .anyMatch(
-            gap ->
-                expression
-                    .next(gap.getDateTimeBefore().minusSeconds(1))
-                    .isBefore(gap.getDateTimeAfter()));
+        .anyMatch(gap ->
+            expression
+                .next(gap.getDateTimeBefore().minusSeconds(1))
+                .isBefore(gap.getDateTimeAfter()));
   }
 
   /** Returns whether no schedule is set, in which case the job runs every 15 minutes. */
@@ -124,12 +123,11 @@ public final class Schedule {
     List<Integer> lengths = List.of(60, 24, 31, 12);
     String[] fields = cron.split(" ", -1);
     return IntStream.range(0, lengths.size())
-        .anyMatch(
-            i ->
-                Pattern.compile("/(\\d+)")
-                    .matcher(fields[i])
-                    .results()
-                    .anyMatch(step -> Integer.parseInt(step.group(1)) > lengths.get(i)));
+        .anyMatch(i ->
+            Pattern.compile("/(\\d+)")
+                .matcher(fields[i])
+                .results()
+                .anyMatch(step -> Integer.parseInt(step.group(1)) > lengths.get(i)));
   }
 
   /** Returns whether one of the schedule's months has none of its days, such as the 31st. */
@@ -157,14 +155,13 @@ public final class Schedule {
     return Stream.iterate(next(CHECKED_FROM), this::next)
         .limit(12)
         .filter(run -> Duration.between(run, next(run)).toDays() >= 13)
-        .anyMatch(
-            run ->
-                run.isBefore(
-                    LocalDate.ofInstant(run, zone)
-                        .withDayOfMonth(1)
-                        .atStartOfDay(ofMonth)
-                        .toInstant()
-                        .plus(delay)));
+        .anyMatch(run ->
+            run.isBefore(
+                LocalDate.ofInstant(run, zone)
+                    .withDayOfMonth(1)
+                    .atStartOfDay(ofMonth)
+                    .toInstant()
+                    .plus(delay)));
   }
 
   /** Returns the next run time. An hour that daylight saving repeats is scheduled only once. */

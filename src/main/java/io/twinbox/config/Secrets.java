@@ -186,10 +186,9 @@ public final class Secrets extends DefaultPropertiesParser {
     List<String> names = REFERENCE.matcher(value).results().map(use -> use.group(1)).toList();
     return !names.isEmpty()
         && names.stream()
-            .allMatch(
-                name ->
-                    name != null
-                        && (USUAL_NAME.matcher(name).matches() || settings.containsProperty(name)));
+            .allMatch(name ->
+                name != null
+                    && (USUAL_NAME.matcher(name).matches() || settings.containsProperty(name)));
   }
 
   private static String unmask(String text) {

@@ -204,15 +204,14 @@ public final class SettingsCheck {
         }
       }
       // The first source that has a setting wins.
-      texts.removeIf(
-          name -> {
-            Object value = source.getProperty(name);
-            if (value != null
-                && !(OriginLookup.getOrigin(source, name) instanceof TextResourceOrigin)) {
-              HiddenCharacterCheck.check(name, value.toString()).ifPresent(findings::add);
-            }
-            return value != null;
-          });
+      texts.removeIf(name -> {
+        Object value = source.getProperty(name);
+        if (value != null
+            && !(OriginLookup.getOrigin(source, name) instanceof TextResourceOrigin)) {
+          HiddenCharacterCheck.check(name, value.toString()).ifPresent(findings::add);
+        }
+        return value != null;
+      });
     }
     if (!TopicSettings.lacks(environment, Schedule.SETTING)) {
       try {

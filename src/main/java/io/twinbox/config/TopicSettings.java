@@ -55,9 +55,8 @@ public final class TopicSettings {
     ((ConfigurableEnvironment) settings)
         .getPropertySources().stream()
             .filter(source -> !isFile(source) && !without.contains(source.getName()))
-            .filter(
-                source ->
-                    !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+            .filter(source ->
+                !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
             .forEach(sources::addLast);
     ConfigurableEnvironment environment = new AbstractEnvironment(sources) {};
     ConfigDataEnvironmentPostProcessor.applyTo(environment);

@@ -106,12 +106,11 @@ class CallBeforeTransaction implements Predicate, Processor {
   private String read(Delivery delivery, ConnectionCallback<String> query) {
     transactions.acquireUninterruptibly();
     try {
-      return transaction.execute(
-          status -> {
-            status.setRollbackOnly();
-            lockWaits.watch(DataSourceUtils.getConnection(jdbc.getDataSource()), delivery);
-            return jdbc.execute(query);
-          });
+      return transaction.execute(status -> {
+        status.setRollbackOnly();
+        lockWaits.watch(DataSourceUtils.getConnection(jdbc.getDataSource()), delivery);
+        return jdbc.execute(query);
+      });
     } finally {
       transactions.release();
     }

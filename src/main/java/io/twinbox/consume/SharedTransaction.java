@@ -54,12 +54,11 @@ class SharedTransaction {
     long start = System.nanoTime();
     try {
       Set<Delivery> applied =
-          transaction.execute(
-              status -> {
-                List<Delivery> notHeldBack = inbox.takeKeys(messages);
-                notHeldBack.forEach(delivery -> delivery.source.attempt(delivery));
-                return Set.copyOf(notHeldBack);
-              });
+          transaction.execute(status -> {
+            List<Delivery> notHeldBack = inbox.takeKeys(messages);
+            notHeldBack.forEach(delivery -> delivery.source.attempt(delivery));
+            return Set.copyOf(notHeldBack);
+          });
       resize(System.nanoTime() - start < MAX_DURATION.toNanos());
       return applied;
     } catch (RuntimeException | Error e) {

@@ -80,13 +80,12 @@ public class NameCheck {
             .param(names.stream().map(Name::setting).toArray(String[]::new))
             .param(names.stream().map(Name::usedBy).toArray(String[]::new))
             .param(names.stream().map(Name::value).toArray(String[]::new))
-            .query(
-                (row, n) -> {
-                  Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
-                  return name.setting.equals(QUERY)
-                      ? newTopic(jdbc, name, similar)
-                      : changed(jdbc, name, row.getString(4));
-                })
+            .query((row, n) -> {
+              Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
+              return name.setting.equals(QUERY)
+                  ? newTopic(jdbc, name, similar)
+                  : changed(jdbc, name, row.getString(4));
+            })
             .list();
     if (!findings.isEmpty()) {
       throw new StartupException(findings);
@@ -151,17 +150,16 @@ public class NameCheck {
             settings.getProperty("twinbox.source"),
             hash(query),
             finder.tablesIn(query).toArray(String[]::new))
-        .query(
-            (row, n) -> {
-              Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
-              // For a renamed topic, tell the user to start `produce` first. The command
-              // `accept-name` cannot approve the new name until `produce` has seen it.
-              return name.setting.equals(QUERY)
-                  ? new Finding(
-                      NEW_TOPIC.formatted(name.value, row.getString(4)),
-                      "Set the name back, or start produce and follow the steps in its error (docs/change-a-running-system.md#change-a-name).")
-                  : changed(jdbc, name, row.getString(4));
-            })
+        .query((row, n) -> {
+          Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
+          // For a renamed topic, tell the user to start `produce` first. The command
+          // `accept-name` cannot approve the new name until `produce` has seen it.
+          return name.setting.equals(QUERY)
+              ? new Finding(
+                  NEW_TOPIC.formatted(name.value, row.getString(4)),
+                  "Set the name back, or start produce and follow the steps in its error (docs/change-a-running-system.md#change-a-name).")
+              : changed(jdbc, name, row.getString(4));
+        })
         .list();
   }
 
@@ -197,7 +195,8 @@ public class NameCheck {
         - It is a second topic, with consumers of its own that should get the old rows too: leave twinbox.produce.from as it is, and run the command below.%s
         - It was renamed: set the name back. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead.
         - It was renamed, and must keep the new name, or its query has moved here from that topic: %s. Wait until the old name has no scheduled or unpublished events. Then run the command below.
-        %s"""
+        %s\
+        """
             .formatted(wait, skipOldRows(jdbc, topics), accept(name)));
   }
 
@@ -225,10 +224,9 @@ public class NameCheck {
   private static String skipOldRows(JdbcClient jdbc, String... topics) {
     List<String> starts =
         firstUnread(jdbc, topics).stream()
-            .map(
-                it ->
-                    "twinbox.produce.from=%s for %s with the source %s"
-                        .formatted(it.time, it.topic, it.source))
+            .map(it ->
+                "twinbox.produce.from=%s for %s with the source %s"
+                    .formatted(it.time, it.topic, it.source))
             .toList();
     return "first stop the old produce after a successful run, and set twinbox.produce.from to just after the last row that it has read"
         + (starts.isEmpty()

@@ -31,7 +31,8 @@ final class UnaskedAccess {
       Run the following as the tables' owner, and start again (SECURITY.md#default-privileges).
       -- To keep all its access instead, run only: GRANT REFERENCES (id) ON %2$s.pubsub_outbox TO %1$s;
       SET search_path TO %2$s;
-      %3$s""";
+      %3$s\
+      """;
 
   private UnaskedAccess() {}
 

@@ -51,14 +51,13 @@ final class BatchPublisher {
     Map<String, List<Event>> byKey =
         events.stream().collect(Collectors.groupingBy(event -> event.message().getOrderingKey()));
     List<ApiFuture<Boolean>> calls = new ArrayList<>();
-    byKey.forEach(
-        (key, ofKey) -> {
-          if (key.isEmpty()) {
-            Lists.partition(ofKey, MAX_EVENTS_PER_CALL).forEach(part -> calls.add(send(part)));
-          } else {
-            calls.add(send(ofKey));
-          }
-        });
+    byKey.forEach((key, ofKey) -> {
+      if (key.isEmpty()) {
+        Lists.partition(ofKey, MAX_EVENTS_PER_CALL).forEach(part -> calls.add(send(part)));
+      } else {
+        calls.add(send(ofKey));
+      }
+    });
     ApiFutures.successfulAsList(calls).get();
     if (outcomes.isEmpty()) {
       // All have failed. ApiFutures.allAsList would log the other ones with their stack traces.

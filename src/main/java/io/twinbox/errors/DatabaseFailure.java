@@ -96,12 +96,11 @@ public record DatabaseFailure(String cause, String advice) {
         "%s: %s".formatted(database, Causes.describe(failure)),
         Stream.of(Advice.values())
             .filter(advice -> advice.failure.matcher(said).find())
-            .map(
-                advice ->
-                    advice == Advice.LOGIN && hasLineBreak(environment)
-                        ? "The password contains a line break. Create its secret with `echo -n`, not"
-                            + " `echo`."
-                        : advice.text)
+            .map(advice ->
+                advice == Advice.LOGIN && hasLineBreak(environment)
+                    ? "The password contains a line break. Create its secret with `echo -n`, not"
+                        + " `echo`."
+                    : advice.text)
             .findFirst()
             .orElse(null));
   }

@@ -45,14 +45,13 @@ public final class Changes {
 
   private Map<Path, Long> modificationTimes() {
     return Folders.in(roots).stream()
-        .flatMap(
-            dir ->
-                Stream.of(
-                        Folders.list(dir, "[!.]*"),
-                        Folders.list(Folders.withQuery(dir), "[!.]*"),
-                        Includes.ofTables(dir),
-                        Folders.jars(dir))
-                    .flatMap(List::stream))
+        .flatMap(dir ->
+            Stream.of(
+                    Folders.list(dir, "[!.]*"),
+                    Folders.list(Folders.withQuery(dir), "[!.]*"),
+                    Includes.ofTables(dir),
+                    Folders.jars(dir))
+                .flatMap(List::stream))
         .filter(Files::isRegularFile)
         .distinct()
         .collect(Collectors.toMap(file -> file, file -> file.toFile().lastModified()));

@@ -86,11 +86,10 @@ public final class Folders {
   public static Optional<Path> project(Path dir) {
     return nearestWithTopics(absolute(dir))
         .or(() -> nearestWithTopics(real(dir)))
-        .filter(
-            root ->
-                absolute(dir).startsWith(root.resolve(TOPICS))
-                    || hasSameOwner(root.resolve(TOPICS), dir)
-                    || isSame(root, dir));
+        .filter(root ->
+            absolute(dir).startsWith(root.resolve(TOPICS))
+                || hasSameOwner(root.resolve(TOPICS), dir)
+                || isSame(root, dir));
   }
 
   public static boolean mayBelongToProject(Path dir) {

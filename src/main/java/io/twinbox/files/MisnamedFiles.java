@@ -32,12 +32,11 @@ public final class MisnamedFiles {
   /** Copies of built-in routes, which have this text in a note. */
   private static final List<Kind> COPIES =
       Stream.of("produce", "publish", "consume", "apply")
-          .map(
-              id ->
-                  new Kind(
-                      id + ".camel.yaml",
-                      "(?i).*\\.(ya?ml|camel|txt)",
-                      Pattern.compile("twinbox-copy\\s+" + id + "=")))
+          .map(id ->
+              new Kind(
+                  id + ".camel.yaml",
+                  "(?i).*\\.(ya?ml|camel|txt)",
+                  Pattern.compile("twinbox-copy\\s+" + id + "=")))
           .toList();
 
   /** Recognises a test file by its content: a list item such as `name:`, followed by `expect:`. */

@@ -26,12 +26,11 @@ public final class Permissions {
             .filter(dir -> Files.isDirectory(dir) && !Files.isExecutable(dir));
     return Stream.concat(above, unreadable(root, DEPTH))
         .findFirst()
-        .map(
-            dir ->
-                new Finding(
-                    "The folder %s cannot be read, because the user %s lacks the permission"
-                        .formatted(dir, user()),
-                    "Let that user read the project, for example with chmod -R a+rX."));
+        .map(dir ->
+            new Finding(
+                "The folder %s cannot be read, because the user %s lacks the permission"
+                    .formatted(dir, user()),
+                "Let that user read the project, for example with chmod -R a+rX."));
   }
 
   private static Stream<Path> unreadable(Path dir, int depth) {

@@ -33,7 +33,8 @@ final class AddedExpressions {
         | exchangeProperty[.:](?:PROPERTY|Camel(?!\\w*(?:Endpoint|Exception))\\w+) )
       (?: \\??\\[['"]?[\\w.-]+['"]?]
         | \\??\\.(?:size|length|isEmpty|empty|contains(?:Key)?|(?:starts|ends)With|equals(?:IgnoreCase)?|get(?=\\([^)])
-            |substring|trim|strip|to(?:String|UpperCase|LowerCase)|class\\.(?:name|simpleName))(?:\\([^(){}]*\\))? )*+""";
+            |substring|trim|strip|to(?:String|UpperCase|LowerCase)|class\\.(?:name|simpleName))(?:\\([^(){}]*\\))? )*+\
+      """;
 
   /** The functions that write, run other code or print the whole message, or that VALUE covers. */
   private static final String DENIED =
@@ -41,7 +42,8 @@ final class AddedExpressions {
       set[A-Z]\\w* | (?:list|map)(?:Add|Remove) | clearAttachments | a2a | bean | function | ref | type | load | xpath
       | camelContext | exchange | logExchange | message | messageAs | messageHistory | env | sysenv | sys
       | \\w*[bB]odyAs | convertTo | headerAs | variables? | variableAs | exchangeProperty(?:As)?
-      | int | integer | long | boolean | string | headers? | body | exception""";
+      | int | integer | long | boolean | string | headers? | body | exception\
+      """;
 
   /** Matches the start of a function, unless it only reads. Nested ones are matched separately. */
   private static final String MAY_WRITE =
@@ -51,7 +53,8 @@ final class AddedExpressions {
         | (?:VALUE|FUNCTION) \\s (?:FUNCTION|[^?{}])*+ \\? (?:\\s (?:'[^'{}]*'|VALUE|FUNCTION|null) (?:\\s:)?){2} }
         | (?: (?:env|sysenv|sys)[.:][^${}?]* | (?:date:now|properties)[^$}]* | exception(?:\\.message|\\.stack[tT]race)?
             | exchangeProperty\\.CamelExceptionCaught | camelContext\\.(?:name|version) | messageHistory\\(false\\) ) }
-        | (?!(?:DENIED)(?![\\w-])) [\\w-]+ (?: } | :[^$}?]*} | \\( ) )) [^}]*}?""";
+        | (?!(?:DENIED)(?![\\w-])) [\\w-]+ (?: } | :[^$}?]*} | \\( ) )) [^}]*}?\
+      """;
 
   private static final Pattern ENVIRONMENT =
       Pattern.compile(START + "(?:env|sysenv|sys)[.:]([^:}]*)");

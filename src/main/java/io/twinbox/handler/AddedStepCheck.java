@@ -183,11 +183,8 @@ final class AddedStepCheck {
     if (FIELD
         .matcher(text)
         .results()
-        .anyMatch(
-            field ->
-                isPayload
-                    || isBatch
-                    || (isOwn && !field.group(1).matches(OWN_FIELDS.get(route))))) {
+        .anyMatch(field ->
+            isPayload || isBatch || (isOwn && !field.group(1).matches(OWN_FIELDS.get(route))))) {
       report(
           step,
           isPayload

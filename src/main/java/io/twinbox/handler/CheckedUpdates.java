@@ -148,12 +148,11 @@ final class CheckedUpdates extends SqlComponent {
   /** Returns the queries in WITH that write, and that may find no row in a table. */
   private static Stream<MatchResult> writesInWith(String code) {
     return TableReads.withQueries(code).stream()
-        .filter(
-            query -> {
-              String write = checkedWrite(body(query, code));
-              return write != null
-                  && (!write.equals("INSERT") || TableReads.readsTable(body(query, code), code));
-            });
+        .filter(query -> {
+          String write = checkedWrite(body(query, code));
+          return write != null
+              && (!write.equals("INSERT") || TableReads.readsTable(body(query, code), code));
+        });
   }
 
   private static String body(MatchResult query, String code) {

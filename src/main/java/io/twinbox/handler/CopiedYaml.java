@@ -42,9 +42,10 @@ final class CopiedYaml {
   private static final Set<String> ADDABLE =
       RouteFile.words(
           """
-      choice constant description disabled exchangeProperty expression filter header headers id log logName
-      loggingLevel message name note otherwise parameters resultType setHeader setHeaders setProperty setVariable
-      setVariables simple step steps to trim uri variable variableReceive variables when""");
+          choice constant description disabled exchangeProperty expression filter header headers id log logName
+          loggingLevel message name note otherwise parameters resultType setHeader setHeaders setProperty setVariable
+          setVariables simple step steps to trim uri variable variableReceive variables when\
+          """);
 
   /** What to write in place of the steps that people try most often. */
   private static final Map<String, String> INSTEAD =
@@ -80,15 +81,15 @@ final class CopiedYaml {
     StringBuilder note =
         new StringBuilder(
             """
-        note: >-
-          You can add steps to this copy of a built-in route (docs/edit-built-in-routes.md).
-          Keep this note, which turns the copy on, and lists the original steps.
-          twinbox-copy""");
+            note: >-
+              You can add steps to this copy of a built-in route (docs/edit-built-in-routes.md).
+              Keep this note, which turns the copy on, and lists the original steps.
+              twinbox-copy\
+            """);
     new CopiedYaml(original, id -> !id.isEmpty())
-        .originals.forEach(
-            (id, step) ->
-                note.append(note.length() - note.lastIndexOf("\n") > 70 ? "\n  " : " ")
-                    .append(id + "=" + step.checksum));
+        .originals.forEach((id, step) ->
+            note.append(note.length() - note.lastIndexOf("\n") > 70 ? "\n  " : " ")
+                .append(id + "=" + step.checksum));
     return original.text().replaceFirst(" from:\\R", "$0" + note.toString().indent(6));
   }
 
@@ -113,19 +114,18 @@ final class CopiedYaml {
     copy.added.forEach(copy::requireAddable);
     mistakes.addAll(copy.mistakes);
     int noteLine = Finding.line(source.text(), source.text().lastIndexOf("twinbox-copy"));
-    checksums.forEach(
-        (id, checksum) -> {
-          Original step = copy.originals.get(id);
-          if (step == null || !step.checksum.equals(checksum)) {
-            mistakes.add(
-                new Finding(
-                    source.getLocation(),
-                    step == null ? noteLine : RouteSource.line(step.node),
-                    "the original step `%s` %s"
-                        .formatted(id, step == null ? "is missing" : "was changed or moved"),
-                    RESTORE));
-          }
-        });
+    checksums.forEach((id, checksum) -> {
+      Original step = copy.originals.get(id);
+      if (step == null || !step.checksum.equals(checksum)) {
+        mistakes.add(
+            new Finding(
+                source.getLocation(),
+                step == null ? noteLine : RouteSource.line(step.node),
+                "the original step `%s` %s"
+                    .formatted(id, step == null ? "is missing" : "was changed or moved"),
+                RESTORE));
+      }
+    });
     return checksums.keySet();
   }
 

@@ -32,10 +32,8 @@ public final class FurtherFiles {
   static List<Path> in(Path dir) {
     return Folders.list(dir, "[!.]*.camel.{yaml,yml}").stream()
         .filter(f -> Stream.of(RouteFile.values()).noneMatch(own -> f.endsWith(own.fileName)))
-        .filter(
-            f ->
-                EditableRoute.copiedInto(dir).stream()
-                    .noneMatch(route -> f.equals(route.fileIn(dir))))
+        .filter(f ->
+            EditableRoute.copiedInto(dir).stream().noneMatch(route -> f.equals(route.fileIn(dir))))
         .toList();
   }
 

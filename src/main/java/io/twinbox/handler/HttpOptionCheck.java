@@ -32,25 +32,21 @@ final class HttpOptionCheck {
             .results()
             .map(name -> name.group(1))
             .filter(name -> name.matches(LIKE_AN_OPTION) || isMisspelt(name))
-            .map(
-                name ->
-                    Finding.at(
-                        step,
-                        "`%s` is not an option, so its value would be sent to the service in the URL"
-                            .formatted(name),
-                        "Correct its name (docs/write-a-request.md#set-options). If the service expects it in the URL, set the query string in the header CamelHttpQuery."));
+            .map(name ->
+                Finding.at(
+                    step,
+                    "`%s` is not an option, so its value would be sent to the service in the URL"
+                        .formatted(name),
+                    "Correct its name (docs/write-a-request.md#set-options). If the service expects it in the URL, set the query string in the header CamelHttpQuery."));
     Stream<Finding> incomplete =
         TOGETHER.stream()
-            .filter(
-                names ->
-                    names.stream().anyMatch(uri::contains)
-                        && !names.stream().allMatch(uri::contains))
-            .map(
-                names ->
-                    Finding.at(
-                        step,
-                        "the options %s work only together".formatted(String.join(" and ", names)),
-                        "Add what is missing."));
+            .filter(names ->
+                names.stream().anyMatch(uri::contains) && !names.stream().allMatch(uri::contains))
+            .map(names ->
+                Finding.at(
+                    step,
+                    "the options %s work only together".formatted(String.join(" and ", names)),
+                    "Add what is missing."));
     return Stream.concat(unknown, incomplete).toList();
   }
 

@@ -56,13 +56,12 @@ final class Jars {
     return Folders.jars(dir).stream()
         .filter(jar -> Folders.name(jar).matches("camel-.*-\\d+\\.\\d+\\.\\d+\\.jar"))
         .filter(jar -> !Folders.name(jar).contains("-" + minor))
-        .map(
-            jar ->
-                new Finding(
-                    jar.toString(),
-                    1,
-                    "Twinbox has Camel " + camel.getVersion(),
-                    "Use that version of this jar."))
+        .map(jar ->
+            new Finding(
+                jar.toString(),
+                1,
+                "Twinbox has Camel " + camel.getVersion(),
+                "Use that version of this jar."))
         .toList();
   }
 

@@ -126,16 +126,14 @@ record ParsedFile(
   /** Reports `rest` and `templatedRoute`, whose routes Camel creates too late for validation. */
   Optional<Finding> unsupported() {
     return builders.stream()
-        .filter(
-            builder ->
-                !builder.getRestCollection().getRests().isEmpty()
-                    || !builder.getTemplatedRouteCollection().getTemplatedRoutes().isEmpty())
+        .filter(builder ->
+            !builder.getRestCollection().getRests().isEmpty()
+                || !builder.getTemplatedRouteCollection().getTemplatedRoutes().isEmpty())
         .findAny()
-        .map(
-            builder ->
-                finding(
-                    "`rest` and `templatedRoute` are not supported in handlers",
-                    "Write their steps as a `route`."));
+        .map(builder ->
+            finding(
+                "`rest` and `templatedRoute` are not supported in handlers",
+                "Write their steps as a `route`."));
   }
 
   Finding finding(String problem, String remedy) {

@@ -24,10 +24,8 @@ final class ReadableIds {
     if (nameRoutes) {
       // Name each route after its `from` URI. The name includes "direct", so that it cannot clash
       // with a built-in route's id. The routes `handle` and `call` need no such prefix.
-      routes.forEach(
-          route ->
-              ids.name(
-                  route, Steps.entry(route, camel).replaceFirst("direct:(handle|call)$", "$1")));
+      routes.forEach(route ->
+          ids.name(route, Steps.entry(route, camel).replaceFirst("direct:(handle|call)$", "$1")));
     }
     for (ProcessorDefinition<?> step : Steps.of(routes)) {
       if (step instanceof ToDefinition && GuardedSteps.sqlFile(step) != null) {

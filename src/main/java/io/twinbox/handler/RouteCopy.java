@@ -224,8 +224,7 @@ public final class RouteCopy {
             .anyMatch(name -> !name.startsWith("header."));
     return (setsValue ? added.subList(added.indexOf(step), added.size()) : inside)
         .stream()
-            .noneMatch(
-                other ->
-                    AddedStepCheck.isSql(other) || !AddedStepCheck.attributes(other).isEmpty());
+            .noneMatch(other ->
+                AddedStepCheck.isSql(other) || !AddedStepCheck.attributes(other).isEmpty());
   }
 }

@@ -92,15 +92,14 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     String uri =
         PASSWORD
             .matcher(written)
-            .replaceAll(
-                use -> {
-                  String password = resolve(use.group(3));
-                  boolean isOpaque =
-                      Secrets.of(camel).values.in(password).stream()
-                              .anyMatch(value -> value.text().equals(password))
-                          && (use.group(2) != null || !Place.OPTION.isEncoded(password));
-                  return isOpaque ? "$1" + Secrets.STAND_IN + "$3" : "$0";
-                });
+            .replaceAll(use -> {
+              String password = resolve(use.group(3));
+              boolean isOpaque =
+                  Secrets.of(camel).values.in(password).stream()
+                          .anyMatch(value -> value.text().equals(password))
+                      && (use.group(2) != null || !Place.OPTION.isEncoded(password));
+              return isOpaque ? "$1" + Secrets.STAND_IN + "$3" : "$0";
+            });
     check(
         uri,
         List.of(Place.URI, Place.RAW, Place.RAW_IN_BRACES, Place.OPTION, Place.PATH),

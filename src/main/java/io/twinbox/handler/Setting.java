@@ -31,10 +31,9 @@ public record Setting(String name, Path file, int line) {
     return uses.matcher(text)
         .results()
         .filter(use -> use.group(1) != null || use.group(2) != null)
-        .map(
-            use ->
-                new Setting(
-                    use.group(use.group(1) == null ? 2 : 1), file, Finding.line(text, use.start())))
+        .map(use ->
+            new Setting(
+                use.group(use.group(1) == null ? 2 : 1), file, Finding.line(text, use.start())))
         .toList();
   }
 

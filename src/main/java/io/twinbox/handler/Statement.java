@@ -166,12 +166,11 @@ public record Statement(
         .matcher(text.uncommented())
         .results()
         .filter(use -> text.code().charAt(use.start()) != '{')
-        .filter(
-            use ->
-                camel
-                    .getPropertiesComponent()
-                    .resolveProperty(use.group().replaceAll("[{}]", ""))
-                    .isPresent())
+        .filter(use ->
+            camel
+                .getPropertiesComponent()
+                .resolveProperty(use.group().replaceAll("[{}]", ""))
+                .isPresent())
         .map(use -> at(use.start(), SETTING_PROBLEM.formatted(use.group()), SETTING_REMEDY))
         .toList();
   }

@@ -19,20 +19,18 @@ final class StopCheck {
   static List<Finding> find(ReachableRoutes part, CamelContext camel) {
     return Steps.of(part.routes()).stream()
         .filter(step -> step.getShortName().matches("split|multicast|loop"))
-        .flatMap(
-            parent ->
-                part.below(parent, camel).stream()
-                    .filter(StopDefinition.class::isInstance)
-                    .map(
-                        stop ->
-                            Finding.at(
-                                stop,
-                                "this `stop` also skips the remaining parts of the `%s` and all steps after it, and the message counts as applied"
-                                    .formatted(parent.getShortName()),
-                                "To skip one part, put its steps into a `filter`, as in `filter: {simple: \"${body[amount]} != 0\", steps: […]}`."
-                                    + (parent instanceof LoopDefinition
-                                        ? " To end the loop early, give it a condition and `doWhile: true`."
-                                        : ""))))
+        .flatMap(parent ->
+            part.below(parent, camel).stream()
+                .filter(StopDefinition.class::isInstance)
+                .map(stop ->
+                    Finding.at(
+                        stop,
+                        "this `stop` also skips the remaining parts of the `%s` and all steps after it, and the message counts as applied"
+                            .formatted(parent.getShortName()),
+                        "To skip one part, put its steps into a `filter`, as in `filter: {simple: \"${body[amount]} != 0\", steps: […]}`."
+                            + (parent instanceof LoopDefinition
+                                ? " To end the loop early, give it a condition and `doWhile: true`."
+                                : ""))))
         .distinct()
         .toList();
   }

@@ -73,19 +73,17 @@ public final class SwallowedErrors {
                 (row, n) -> new Function(row.getString(1), new SqlText(row.getString(2))),
                 sql);
     return reached.stream()
-        .filter(
-            function ->
-                swallowed(function.source).stream().anyMatch(block -> writes(block, reached)))
-        .map(
-            function ->
-                statement.at(
-                    0,
-                    "%s writes, and then catches every error with WHEN OTHERS. After a deadlock or a conflict, the message would count as applied without that write"
-                        .formatted(
-                            function.name.isEmpty()
-                                ? "this statement"
-                                : "the function " + function.name),
-                    "Catch only the errors that you expect, or put `WHEN transaction_rollback THEN RAISE;` first, and migrate the database."))
+        .filter(function ->
+            swallowed(function.source).stream().anyMatch(block -> writes(block, reached)))
+        .map(function ->
+            statement.at(
+                0,
+                "%s writes, and then catches every error with WHEN OTHERS. After a deadlock or a conflict, the message would count as applied without that write"
+                    .formatted(
+                        function.name.isEmpty()
+                            ? "this statement"
+                            : "the function " + function.name),
+                "Catch only the errors that you expect, or put `WHEN transaction_rollback THEN RAISE;` first, and migrate the database."))
         .distinct()
         .toList();
   }
@@ -118,15 +116,14 @@ public final class SwallowedErrors {
   private static String withoutSpecialCases(String code, String withTexts) {
     return BRANCH
         .matcher(code)
-        .replaceAll(
-            branch -> {
-              String condition = withTexts.substring(branch.start(1), branch.end(1));
-              boolean isReached =
-                  BOTH_CODES.matcher(condition).find()
-                      || (NEGATION.matcher(branch.group(1)).find()
-                          && !condition.matches("(?s).*40(001|P01).*"));
-              return isReached ? "$0" : "";
-            });
+        .replaceAll(branch -> {
+          String condition = withTexts.substring(branch.start(1), branch.end(1));
+          boolean isReached =
+              BOTH_CODES.matcher(condition).find()
+                  || (NEGATION.matcher(branch.group(1)).find()
+                      && !condition.matches("(?s).*40(001|P01).*"));
+          return isReached ? "$0" : "";
+        });
   }
 
   private static boolean writes(String code, List<Function> functions) {
@@ -134,10 +131,8 @@ public final class SwallowedErrors {
         functions.stream()
             .filter(it -> !it.name.isEmpty())
             .collect(
-                Collectors.partitioningBy(
-                    it ->
-                        code.matches(
-                            "(?is).*\\b%s\"?\\s*\\(.*".formatted(Pattern.quote(it.name)))));
+                Collectors.partitioningBy(it ->
+                    code.matches("(?is).*\\b%s\"?\\s*\\(.*".formatted(Pattern.quote(it.name)))));
     return WRITE.matcher(code).find()
         || isCalled.get(true).stream()
             .anyMatch(it -> writes(it.source.uncommented(), isCalled.get(false)));

@@ -142,21 +142,20 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     camel.getPropertiesComponent().addInitialProperty("twinbox-close", "}}");
     return BRACES
         .matcher(text)
-        .replaceAll(
-            use -> {
-              if (use.group(1) != null) {
-                return "{{twinbox-%s?nested=false}}"
-                    .formatted(use.group(1).equals("{{") ? "open" : "close");
-              }
-              if (!resolves(use.group())) {
-                throw new StartupException(
-                    file,
-                    Finding.line(text, use.start()),
-                    use.group() + " is not a setting",
-                    "Set it in topic.properties. To send it as it is, put a backslash before {{ and }}.");
-              }
-              return "$0";
-            });
+        .replaceAll(use -> {
+          if (use.group(1) != null) {
+            return "{{twinbox-%s?nested=false}}"
+                .formatted(use.group(1).equals("{{") ? "open" : "close");
+          }
+          if (!resolves(use.group())) {
+            throw new StartupException(
+                file,
+                Finding.line(text, use.start()),
+                use.group() + " is not a setting",
+                "Set it in topic.properties. To send it as it is, put a backslash before {{ and }}.");
+          }
+          return "$0";
+        });
   }
 
   private boolean resolves(String text) {

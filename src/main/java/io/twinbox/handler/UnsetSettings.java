@@ -54,9 +54,8 @@ public record UnsetSettings(List<Setting> secrets, List<Setting> addresses, List
   private void fill(ConfigurableEnvironment settings, List<Setting> numbers) {
     Map<String, Object> values = new HashMap<>();
     secrets.forEach(use -> values.put(use.name(), use.name()));
-    addresses.forEach(
-        use ->
-            values.put(use.name(), "https://%s.invalid".formatted(use.name().replace('_', '-'))));
+    addresses.forEach(use ->
+        values.put(use.name(), "https://%s.invalid".formatted(use.name().replace('_', '-'))));
     numbers.forEach(use -> values.put(use.name(), "1"));
     settings.getPropertySources().addFirst(new MapPropertySource("dummies", values));
   }

@@ -103,11 +103,10 @@ class Hawtio {
             .setCacheControl(CacheControl.noStore())
             .resourceChain(false)
             .addResolver(new IndexForPages())
-            .addTransformer(
-                (request, resource, chain) ->
-                    INDEX.equals(resource.getFilename())
-                        ? withPath(resource, request.getContextPath() + PATH)
-                        : resource);
+            .addTransformer((request, resource, chain) ->
+                INDEX.equals(resource.getFilename())
+                    ? withPath(resource, request.getContextPath() + PATH)
+                    : resource);
       }
     };
   }

@@ -91,12 +91,10 @@ final class Issuers implements ClientRegistrationRepository {
     Map<String, String> names = new TreeMap<>();
     settings
         .getRegistration()
-        .forEach(
-            (id, client) ->
-                names.put(
-                    id,
-                    Objects.requireNonNullElse(
-                        client.getClientName(), StringUtils.capitalize(id))));
+        .forEach((id, client) ->
+            names.put(
+                id,
+                Objects.requireNonNullElse(client.getClientName(), StringUtils.capitalize(id))));
     return names;
   }
 

@@ -81,11 +81,10 @@ class JmxMetrics implements InitializingBean, DisposableBean {
       }
       metrics
           .samples()
-          .forEach(
-              (file, samples) ->
-                  samples.stream()
-                      .filter(sample -> owns(file, sample))
-                      .forEach(sample -> numbers.put(attribute(file, sample), sample.value())));
+          .forEach((file, samples) ->
+              samples.stream()
+                  .filter(sample -> owns(file, sample))
+                  .forEach(sample -> numbers.put(attribute(file, sample), sample.value())));
       return numbers;
     }
 

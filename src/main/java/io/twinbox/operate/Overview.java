@@ -34,14 +34,13 @@ public record Overview(String topic, List<Map<String, Object>> facts) {
         .list()
         .stream()
         .filter(topic -> !topics.contains(topic.name))
-        .map(
-            topic -> {
-              Environment its =
-                  TopicSettings.with(
-                      settings, Map.of("topic.name", topic.name, "twinbox.consumer", ""));
-              return new Overview(
-                  topic.name, read(file, database, its).stream().filter(topic::has).toList());
-            })
+        .map(topic -> {
+          Environment its =
+              TopicSettings.with(
+                  settings, Map.of("topic.name", topic.name, "twinbox.consumer", ""));
+          return new Overview(
+              topic.name, read(file, database, its).stream().filter(topic::has).toList());
+        })
         .toList();
   }
 }

@@ -92,47 +92,44 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
       // Use SameSite=Lax, because browsers omit a Strict cookie on the redirect from the issuer.
       tomcat.getSettings().getSession().getCookie().setSameSite(Cookie.SameSite.LAX);
     }
-    tomcat.addContextCustomizers(
-        context -> {
-          StandardManager sessions = new StandardManager();
-          sessions.setMaxActiveSessions(MAX_SESSIONS);
-          context.setManager(sessions);
-        });
+    tomcat.addContextCustomizers(context -> {
+      StandardManager sessions = new StandardManager();
+      sessions.setMaxActiveSessions(MAX_SESSIONS);
+      context.setManager(sessions);
+    });
   }
 
   void configure(HttpSecurity http) {
-    http.authorizeHttpRequests(
-        requests ->
-            requests
-                .requestMatchers(GET, METRICS_AND_HEALTH)
-                .authenticated()
-                // Read-only users may use the JMX API, as Viewer.Restricted blocks writes.
-                .requestMatchers(GET, "/actuator/hawtio/**")
-                .hasAnyAuthority(People.VIEWER, People.OPERATOR)
-                .requestMatchers(POST, "/actuator/jolokia/**", "/actuator/hawtio/jolokia/**")
-                .hasAnyAuthority(People.VIEWER, People.OPERATOR)
-                .anyRequest()
-                .hasAuthority(People.OPERATOR));
+    http.authorizeHttpRequests(requests ->
+        requests
+            .requestMatchers(GET, METRICS_AND_HEALTH)
+            .authenticated()
+            // Read-only users may use the JMX API, as Viewer.Restricted blocks writes.
+            .requestMatchers(GET, "/actuator/hawtio/**")
+            .hasAnyAuthority(People.VIEWER, People.OPERATOR)
+            .requestMatchers(POST, "/actuator/jolokia/**", "/actuator/hawtio/jolokia/**")
+            .hasAnyAuthority(People.VIEWER, People.OPERATOR)
+            .anyRequest()
+            .hasAuthority(People.OPERATOR));
     OidcUserService accounts = new OidcUserService();
-    http.oauth2Login(
-        login ->
-            login
-                .clientRegistrationRepository(issuers)
-                .authorizedClientRepository(new HttpSessionOAuth2AuthorizedClientRepository())
-                .userInfoEndpoint(
-                    info -> info.oidcUserService(user -> people.admit(accounts.loadUser(user))))
-                .loginPage("/login")
-                .successHandler(WebSecurity::openLink)
-                .failureHandler(this::failed)
-                .withObjectPostProcessor(
-                    new ObjectPostProcessor<OAuth2AuthorizationRequestRedirectFilter>() {
-                      @Override
-                      public <F extends OAuth2AuthorizationRequestRedirectFilter> F postProcess(
-                          F filter) {
-                        filter.setAuthenticationFailureHandler(PersonalLogin.this::failedToStart);
-                        return filter;
-                      }
-                    }));
+    http.oauth2Login(login ->
+        login
+            .clientRegistrationRepository(issuers)
+            .authorizedClientRepository(new HttpSessionOAuth2AuthorizedClientRepository())
+            .userInfoEndpoint(
+                info -> info.oidcUserService(user -> people.admit(accounts.loadUser(user))))
+            .loginPage("/login")
+            .successHandler(WebSecurity::openLink)
+            .failureHandler(this::failed)
+            .withObjectPostProcessor(
+                new ObjectPostProcessor<OAuth2AuthorizationRequestRedirectFilter>() {
+                  @Override
+                  public <F extends OAuth2AuthorizationRequestRedirectFilter> F postProcess(
+                      F filter) {
+                    filter.setAuthenticationFailureHandler(PersonalLogin.this::failedToStart);
+                    return filter;
+                  }
+                }));
     http.exceptionHandling(
         failures -> failures.authenticationEntryPoint(PersonalLogin::askToLogIn));
     http.addFilterBefore(new Pages(), LogoutFilter.class);
@@ -201,13 +198,12 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
       throws IOException {
     String links =
         issuers.names().entrySet().stream()
-            .map(
-                client ->
-                    "<p><a href=\"%s/oauth2/authorization/%s\">Log in with %s</a></p>"
-                        .formatted(
-                            request.getContextPath(),
-                            htmlEscape(client.getKey()),
-                            htmlEscape(client.getValue())))
+            .map(client ->
+                "<p><a href=\"%s/oauth2/authorization/%s\">Log in with %s</a></p>"
+                    .formatted(
+                        request.getContextPath(),
+                        htmlEscape(client.getKey()),
+                        htmlEscape(client.getValue())))
             .collect(Collectors.joining());
     response.setStatus(status);
     response.setHeader(HttpHeaders.CONTENT_TYPE, "text/html;charset=UTF-8");

@@ -48,11 +48,10 @@ final class Viewer {
     TransactionTemplate readOnly = new TransactionTemplate(manager);
     readOnly.setReadOnly(true);
     try {
-      return readOnly.execute(
-          transaction -> {
-            transaction.setRollbackOnly();
-            return run.get();
-          });
+      return readOnly.execute(transaction -> {
+        transaction.setRollbackOnly();
+        return run.get();
+      });
     } catch (RuntimeException e) {
       // Look at the original error. The pool closes a connection that refuses a write, so the
       // rollback fails too.

@@ -59,17 +59,16 @@ public class ProduceTicks {
   public void runIfDue(ProducerTemplate camel, Pause pause) throws Exception {
     ticks.runIfRequested(
         () -> Ticks.Outcome.succeeded(camel.requestBody("direct:produce", null, String.class)));
-    ticks.runIfDue(
-        () -> {
-          try {
-            camel.sendBody("direct:produce", null);
-            return true;
-          } catch (RuntimeException e) {
-            if (pause.why() == null) {
-              throw e;
-            }
-            return false;
-          }
-        });
+    ticks.runIfDue(() -> {
+      try {
+        camel.sendBody("direct:produce", null);
+        return true;
+      } catch (RuntimeException e) {
+        if (pause.why() == null) {
+          throw e;
+        }
+        return false;
+      }
+    });
   }
 }

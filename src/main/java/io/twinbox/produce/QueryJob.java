@@ -114,11 +114,10 @@ public final class QueryJob {
   /** Passes each result row to a callback. Values are strings or null; `payload` is a byte[]. */
   public void forEachRow(Progress progress, Consumer<Object[]> row) {
     readAhead()
-        .forEachRemaining(
-            page -> {
-              page.rows().forEach(row);
-              progress.add(page.rows().size(), page.totalRows());
-            });
+        .forEachRemaining(page -> {
+          page.rows().forEach(row);
+          progress.add(page.rows().size(), page.totalRows());
+        });
   }
 
   private ReadAhead readAhead() {

@@ -40,11 +40,8 @@ public final class Tally implements AutoCloseable {
     wanted =
         new JsonFields(
             fields.stream()
-                .map(
-                    name ->
-                        name.matches("(payload|attributes)\\..*|topic_name")
-                            ? name
-                            : "payload." + name)
+                .map(name ->
+                    name.matches("(payload|attributes)\\..*|topic_name") ? name : "payload." + name)
                 .toList());
     jdbc.getJdbcOperations().execute(statement("create"));
   }

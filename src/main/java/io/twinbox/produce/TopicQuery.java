@@ -115,10 +115,9 @@ public final class TopicQuery {
 
   private void assertSingleSelect() {
     SingleSelectCheck.in(path, text)
-        .ifPresent(
-            script -> {
-              throw new StartupException(script);
-            });
+        .ifPresent(script -> {
+          throw new StartupException(script);
+        });
   }
 
   private static String outermost(String code) {

@@ -29,12 +29,11 @@ public final class Messages {
   /** Copies a message. Its attributes become headers, unless they could control Camel. */
   public static void copy(PubsubMessage from, Message to) {
     from.getAttributesMap()
-        .forEach(
-            (name, value) -> {
-              if (!ATTRIBUTES.applyFilterToExternalHeaders(name, value, to.getExchange())) {
-                to.setHeader(name, value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (!ATTRIBUTES.applyFilterToExternalHeaders(name, value, to.getExchange())) {
+            to.setHeader(name, value);
+          }
+        });
     to.setHeader(GooglePubsubConstants.ATTRIBUTES, from.getAttributesMap());
     to.setHeader(GooglePubsubConstants.MESSAGE_ID, from.getMessageId());
     to.setHeader(GooglePubsubConstants.PUBLISH_TIME, from.getPublishTime());
@@ -53,13 +52,12 @@ public final class Messages {
     Exchange exchange = from.getExchange();
     TypeConverter types = exchange.getContext().getTypeConverter();
     Map<String, String> attributes = new HashMap<>();
-    headers.forEach(
-        (name, value) -> {
-          if (value != null
-              && !ATTRIBUTES.applyFilterToCamelHeaders(name.toString(), value, exchange)) {
-            attributes.put(name.toString(), types.convertTo(String.class, exchange, value));
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (value != null
+          && !ATTRIBUTES.applyFilterToCamelHeaders(name.toString(), value, exchange)) {
+        attributes.put(name.toString(), types.convertTo(String.class, exchange, value));
+      }
+    });
     return attributes;
   }
 

@@ -72,35 +72,31 @@ final class Attention implements HealthIndicator {
   static List<Problem> problemsOf(Map<Folder, ConfigurableApplicationContext> folders) {
     List<Problem> problems = new ArrayList<>();
     Set<List<Object>> seen = new HashSet<>();
-    folders.forEach(
-        (folder, context) -> {
-          Environment settings = context.getEnvironment();
-          DataSource database = context.getBean(DataSource.class);
-          SqlFile file = SqlFile.named("overview", SqlFile.readAll("operation", settings));
-          List<Map<String, Object>> rows = new ArrayList<>();
-          if (seen.isEmpty()) {
-            List<String> topics = folders.keySet().stream().map(Folder::topic).toList();
-            Overview.except(topics, file, database, settings)
-                .forEach(it -> rows.addAll(it.facts()));
-          }
-          // The built-in overview of a topic covers all its folders.
-          if (seen.add(List.of(folder.topic(), file))
-              || !file.isBuiltIn()
-              || folder.topic().isEmpty()) {
-            rows.addAll(Overview.read(file, database, settings));
-          }
-          StateName.of(file).forEach(name -> rows.forEach(name::applyTo));
-          rows.stream().filter(Attention::isProblem).map(Attention::problem).forEach(problems::add);
-          for (PubSubHealthIndicator pubSub :
-              context.getBeanProvider(PubSubHealthIndicator.class)) {
-            if (!pubSub.health().getStatus().equals(Status.UP)) {
-              String advice =
-                  "Fix what the log says about Pub/Sub (docs/runbook.md#twinboxpubsubdown).";
-              problems.add(
-                  new Problem("Pub/Sub " + folder.name(), "unavailable", false, null, advice));
-            }
-          }
-        });
+    folders.forEach((folder, context) -> {
+      Environment settings = context.getEnvironment();
+      DataSource database = context.getBean(DataSource.class);
+      SqlFile file = SqlFile.named("overview", SqlFile.readAll("operation", settings));
+      List<Map<String, Object>> rows = new ArrayList<>();
+      if (seen.isEmpty()) {
+        List<String> topics = folders.keySet().stream().map(Folder::topic).toList();
+        Overview.except(topics, file, database, settings).forEach(it -> rows.addAll(it.facts()));
+      }
+      // The built-in overview of a topic covers all its folders.
+      if (seen.add(List.of(folder.topic(), file))
+          || !file.isBuiltIn()
+          || folder.topic().isEmpty()) {
+        rows.addAll(Overview.read(file, database, settings));
+      }
+      StateName.of(file).forEach(name -> rows.forEach(name::applyTo));
+      rows.stream().filter(Attention::isProblem).map(Attention::problem).forEach(problems::add);
+      for (PubSubHealthIndicator pubSub : context.getBeanProvider(PubSubHealthIndicator.class)) {
+        if (!pubSub.health().getStatus().equals(Status.UP)) {
+          String advice =
+              "Fix what the log says about Pub/Sub (docs/runbook.md#twinboxpubsubdown).";
+          problems.add(new Problem("Pub/Sub " + folder.name(), "unavailable", false, null, advice));
+        }
+      }
+    });
     return problems;
   }
 

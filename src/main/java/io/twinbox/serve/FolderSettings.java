@@ -118,12 +118,11 @@ final class FolderSettings {
   Map<String, Object> ownVariables(Folder folder) {
     Map<String, Object> own = new HashMap<>();
     String prefix = folder.prefix();
-    variables.forEach(
-        (name, value) -> {
-          if (name.startsWith(prefix) && owners(name).contains(folder)) {
-            own.put(name.substring(prefix.length()), value);
-          }
-        });
+    variables.forEach((name, value) -> {
+      if (name.startsWith(prefix) && owners(name).contains(folder)) {
+        own.put(name.substring(prefix.length()), value);
+      }
+    });
     return own;
   }
 

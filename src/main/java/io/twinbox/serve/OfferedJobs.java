@@ -22,24 +22,22 @@ final class OfferedJobs {
   static void record(
       Map<Folder, ConfigurableApplicationContext> running, Map<Folder, List<String>> routes) {
     ArrayNode jobs = JsonNodeFactory.instance.arrayNode();
-    running.forEach(
-        (folder, context) -> {
-          Environment own = context.getEnvironment();
-          Map<String, String> names =
-              Map.of(
-                  "produce",
-                  folder.topic() + "/" + own.getProperty("twinbox.source"),
-                  RouteSets.RECONCILE,
-                  TopicSettings.reconciledAs(own));
-          routes.get(folder).stream()
-              .filter(names::containsKey)
-              .forEach(
-                  job ->
-                      jobs.addObject()
-                          .put("job", job)
-                          .put("topic", folder.topic())
-                          .put("name", names.get(job)));
-        });
+    running.forEach((folder, context) -> {
+      Environment own = context.getEnvironment();
+      Map<String, String> names =
+          Map.of(
+              "produce",
+              folder.topic() + "/" + own.getProperty("twinbox.source"),
+              RouteSets.RECONCILE,
+              TopicSettings.reconciledAs(own));
+      routes.get(folder).stream()
+          .filter(names::containsKey)
+          .forEach(job ->
+              jobs.addObject()
+                  .put("job", job)
+                  .put("topic", folder.topic())
+                  .put("name", names.get(job)));
+    });
     for (ConfigurableApplicationContext context : running.values()) {
       Optional<Pause> heartbeat = context.getBeanProvider(Pause.class).stream().findFirst();
       if (heartbeat.isPresent()) {

@@ -93,20 +93,18 @@ public final class ProjectService implements AutoCloseable {
     Map<String, HealthIndicator> health =
         Map.of("folders", twinboxes::readiness, "overview", attention);
 
-    pools.forEach(
-        (folder, pool) -> {
-          Map<String, String> overrides = overrides(folder, settings.of(folder), pool);
-          twinboxes.load(folder, settings.withoutFiles(folder), overrides, health);
-        });
-    pools.forEach(
-        (folder, pool) -> {
-          twinboxes.awaitLoaded(folder);
-          log.info(
-              "Loaded {}: {}, with up to {} connections",
-              folder.dir(),
-              StartLog.routeSets(routes.get(folder), settings.of(folder)),
-              pool);
-        });
+    pools.forEach((folder, pool) -> {
+      Map<String, String> overrides = overrides(folder, settings.of(folder), pool);
+      twinboxes.load(folder, settings.withoutFiles(folder), overrides, health);
+    });
+    pools.forEach((folder, pool) -> {
+      twinboxes.awaitLoaded(folder);
+      log.info(
+          "Loaded {}: {}, with up to {} connections",
+          folder.dir(),
+          StartLog.routeSets(routes.get(folder), settings.of(folder)),
+          pool);
+    });
     log.info("{}", StartLog.versionAndDatabase(settings().get(0)));
   }
 
@@ -153,10 +151,9 @@ public final class ProjectService implements AutoCloseable {
         () ->
             reconciled.stream()
                 .flatMap(folder -> Stream.ofNullable(twinboxes.running().get(folder)))
-                .forEach(
-                    context ->
-                        reconcileIfDue.accept(
-                            context.getEnvironment(), context.getBean(DataSource.class))));
+                .forEach(context ->
+                    reconcileIfDue.accept(
+                        context.getEnvironment(), context.getBean(DataSource.class))));
     log.info(
         "Started {} folders. The console is at /actuator/hawtio on port {}",
         routes.size(),

@@ -77,11 +77,8 @@ public final class RouteSets {
                 .formatted(
                     Folders.absolute(root).relativize(Folders.absolute(project.get(0).dir()))));
       }
-      folders.forEach(
-          folder ->
-              routes
-                  .get(folder)
-                  .removeIf(set -> parts.group(2) == null || set.equals(parts.group(2))));
+      folders.forEach(folder ->
+          routes.get(folder).removeIf(set -> parts.group(2) == null || set.equals(parts.group(2))));
     }
     routes.values().removeIf(List::isEmpty);
     if (routes.isEmpty() || routes.containsValue(List.of(RECONCILE))) {

@@ -95,9 +95,8 @@ final class SharedSecrets {
           owners.stream()
               .filter(owner -> Folders.hasCall(owner.dir()))
               .findFirst()
-              .orElseGet(
-                  () ->
-                      readers.computeIfAbsent(new Place(source.getName(), name), place -> folder));
+              .orElseGet(() ->
+                  readers.computeIfAbsent(new Place(source.getName(), name), place -> folder));
       if (!other.equals(folder)) {
         String variable = SettingNames.variable(name);
         findings.add(

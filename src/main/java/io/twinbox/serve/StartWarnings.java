@@ -17,15 +17,13 @@ final class StartWarnings {
   static Stream<Finding> ofVariables(Map<String, String> variables) {
     return variables.keySet().stream()
         .sorted()
-        .filter(
-            name ->
-                SecretNames.isSecretSetting(name)
-                    && variables.get(name).strip().matches("(?s)([\"']).*\\1"))
-        .map(
-            name ->
-                new Finding(
-                    name + " has quotes, which are part of its value",
-                    "Remove them, unless they belong to the secret. Unlike a shell, docker --env-file keeps quotes."));
+        .filter(name ->
+            SecretNames.isSecretSetting(name)
+                && variables.get(name).strip().matches("(?s)([\"']).*\\1"))
+        .map(name ->
+            new Finding(
+                name + " has quotes, which are part of its value",
+                "Remove them, unless they belong to the secret. Unlike a shell, docker --env-file keeps quotes."));
   }
 
   static Stream<Finding> ofFolder(Environment settings) {

@@ -120,31 +120,30 @@ public final class Twinboxes implements AutoCloseable {
               .filter(listener -> !(listener instanceof LoggingApplicationListener))
               .toList());
     }
-    application.addInitializers(
-        (GenericApplicationContext context) -> {
-          metricOwners.add(context.getEnvironment());
-          hasSettings.complete(null);
-          awaitTurn(allHaveSettings);
-          awaitTurn(isMigrated);
-          awaitTurn(hasRoom);
-          context.registerBean(
-              SmartInitializingSingleton.class,
-              () ->
-                  () -> {
-                    hasBeans.complete(null);
-                    awaitTurn(isNext);
-                  });
-          context.registerBean(HeapShare.class, () -> heap);
-          context.registerBean(MetricOwners.class, () -> metricOwners);
-          context.registerBean(Gate.class, () -> new Gate(built, mayWork));
-          if (isFirst) {
-            health.forEach(context.getBeanFactory()::registerSingleton);
-          }
-          // With several folders, a name without one would reach whichever happens to be first.
-          if (loaded.size() > 1) {
-            context.registerBean(FolderNaming.class, () -> new FolderNaming(settings.get(FOLDER)));
-          }
-        });
+    application.addInitializers((GenericApplicationContext context) -> {
+      metricOwners.add(context.getEnvironment());
+      hasSettings.complete(null);
+      awaitTurn(allHaveSettings);
+      awaitTurn(isMigrated);
+      awaitTurn(hasRoom);
+      context.registerBean(
+          SmartInitializingSingleton.class,
+          () ->
+              () -> {
+                hasBeans.complete(null);
+                awaitTurn(isNext);
+              });
+      context.registerBean(HeapShare.class, () -> heap);
+      context.registerBean(MetricOwners.class, () -> metricOwners);
+      context.registerBean(Gate.class, () -> new Gate(built, mayWork));
+      if (isFirst) {
+        health.forEach(context.getBeanFactory()::registerSingleton);
+      }
+      // With several folders, a name without one would reach whichever happens to be first.
+      if (loaded.size() > 1) {
+        context.registerBean(FolderNaming.class, () -> new FolderNaming(settings.get(FOLDER)));
+      }
+    });
     CompletableFuture<ConfigurableApplicationContext> context =
         CompletableFuture.supplyAsync(() -> application.run(options), FolderInLog.threadOf(folder));
     loaded.put(folder, new Stages(anyOf(hasBeans, context), anyOf(built, context), context));
@@ -183,13 +182,12 @@ public final class Twinboxes implements AutoCloseable {
     public void beforeApplicationStart(CamelContext camel) {
       try {
         // Block in a startup listener, which Camel calls after building routes, before they run.
-        camel.addStartupListener(
-            (context, isStarted) -> {
-              built.complete(null);
-              if (!mayWork.join()) {
-                camel.setAutoStartup(false);
-              }
-            });
+        camel.addStartupListener((context, isStarted) -> {
+          built.complete(null);
+          if (!mayWork.join()) {
+            camel.setAutoStartup(false);
+          }
+        });
       } catch (Exception e) {
         throw new IllegalStateException(e);
       }
@@ -233,13 +231,12 @@ public final class Twinboxes implements AutoCloseable {
   Health readiness() {
     Map<Folder, ConfigurableApplicationContext> folders = running;
     Health.Builder readiness = folders.isEmpty() ? Health.outOfService() : Health.up();
-    folders.forEach(
-        (folder, context) -> {
-          Health statements = context.getBean("statements", HealthIndicator.class).health();
-          if (!statements.getStatus().equals(Status.UP)) {
-            readiness.down().withDetail(folder.dir().toString(), statements.getDetails());
-          }
-        });
+    folders.forEach((folder, context) -> {
+      Health statements = context.getBean("statements", HealthIndicator.class).health();
+      if (!statements.getStatus().equals(Status.UP)) {
+        readiness.down().withDetail(folder.dir().toString(), statements.getDetails());
+      }
+    });
     return readiness.build();
   }
 
@@ -281,14 +278,13 @@ public final class Twinboxes implements AutoCloseable {
     allHaveSettings.complete(null);
     folders.stream()
         .filter(loaded::containsKey)
-        .map(
-            folder ->
-                loaded
-                    .get(folder)
-                    .context()
-                    .thenAcceptAsync(
-                        ConfigurableApplicationContext::close, FolderInLog.threadOf(folder))
-                    .exceptionally(neverStarted -> null))
+        .map(folder ->
+            loaded
+                .get(folder)
+                .context()
+                .thenAcceptAsync(
+                    ConfigurableApplicationContext::close, FolderInLog.threadOf(folder))
+                .exceptionally(neverStarted -> null))
         .toList()
         .forEach(CompletableFuture::join);
     // Micrometer never removes these listeners, which would keep a closed folder's metrics alive.

@@ -170,9 +170,8 @@ class GoogleAssumptionsTest {
   void nothingReachesGoogleByDefault() {
     assertThatThrownBy(() -> Options.parse(Map.of("GOOGLE_CLOUD_PROJECT", "local")))
         .hasMessageContaining("--project=ID");
-    assertThatThrownBy(
-            () ->
-                Options.parse(Map.of("PUBSUB_EMULATOR_HOST", pubSub.endpoint()), "--project=local"))
+    assertThatThrownBy(() ->
+            Options.parse(Map.of("PUBSUB_EMULATOR_HOST", pubSub.endpoint()), "--project=local"))
         .hasMessageContaining("Set both");
   }
 

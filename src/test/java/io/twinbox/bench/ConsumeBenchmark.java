@@ -123,12 +123,11 @@ public class ConsumeBenchmark extends TwinboxTest {
     long[] millis = {0};
     eventually()
         .pollInterval(1, TimeUnit.SECONDS)
-        .until(
-            () -> {
-              long before = millis[0];
-              millis[0] = ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
-              return millis[0] - before < 100;
-            });
+        .until(() -> {
+          long before = millis[0];
+          millis[0] = ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+          return millis[0] - before < 100;
+        });
   }
 
   /** Prints the rate of the first consumer relative to each of them. */
@@ -192,7 +191,8 @@ public class ConsumeBenchmark extends TwinboxTest {
     return message(
         """
         {"event_id": "%s", "invoice_id": "INV-1", "customer_id": "%s", "event_type": "issued", "total": "119.50", \
-        "currency": "EUR", "updated_at": "2026-01-01T12:00:00Z"}"""
+        "currency": "EUR", "updated_at": "2026-01-01T12:00:00Z"}\
+        """
             .formatted(id, customer),
         Map.of("outbox_id", id, "event_type", "issued", "schema_version", "1"),
         ordered ? customer : "");

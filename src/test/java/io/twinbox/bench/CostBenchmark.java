@@ -91,20 +91,19 @@ public final class CostBenchmark {
     Map<String, Cost> usual = new CostBenchmark(twinbox, USUAL).run(cases);
     Map<String, Cost> large = new CostBenchmark(twinbox, 10 * USUAL).run(cases);
     System.out.printf("%-80s%22s%8s%18s%8s%n", "", "pages", "growth", "processor ms", "growth");
-    usual.forEach(
-        (name, few) -> {
-          Cost many = large.get(name);
-          System.out.printf(
-              "%-80s%,10d%,12d%8.1f%,9d%,9d%8.1f  %s%n",
-              StringUtils.abbreviateMiddle(name, "...", 79),
-              few.pages,
-              many.pages,
-              (double) many.pages / Math.max(1, few.pages),
-              few.millis,
-              many.millis,
-              (double) many.millis / Math.max(10, few.millis),
-              many.remark);
-        });
+    usual.forEach((name, few) -> {
+      Cost many = large.get(name);
+      System.out.printf(
+          "%-80s%,10d%,12d%8.1f%,9d%,9d%8.1f  %s%n",
+          StringUtils.abbreviateMiddle(name, "...", 79),
+          few.pages,
+          many.pages,
+          (double) many.pages / Math.max(1, few.pages),
+          few.millis,
+          many.millis,
+          (double) many.millis / Math.max(10, few.millis),
+          many.remark);
+    });
   }
 
   private Map<String, Cost> run(List<String> cases) throws Exception {
@@ -222,12 +221,11 @@ public final class CostBenchmark {
     eventually()
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () ->
-                ProcessHandle.of(Long.parseLong(postmaster))
-                    .orElseThrow()
-                    .children()
-                    .noneMatch(CostBenchmark::isSession));
+        .until(() ->
+            ProcessHandle.of(Long.parseLong(postmaster))
+                .orElseThrow()
+                .children()
+                .noneMatch(CostBenchmark::isSession));
     long millis = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1_000_000;
     for (String parent : List.of("self", postmaster)) {
       String[] stat = Files.readString(Path.of("/proc", parent, "stat")).split(" ");

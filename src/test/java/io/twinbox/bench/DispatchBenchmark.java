@@ -151,12 +151,11 @@ public final class DispatchBenchmark extends TwinboxTest {
     double[] seconds = {0};
     eventually()
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              double before = seconds[0];
-              seconds[0] = Pod.processorSeconds(contender.process().pid());
-              return seconds[0] - before < 0.1;
-            });
+        .until(() -> {
+          double before = seconds[0];
+          seconds[0] = Pod.processorSeconds(contender.process().pid());
+          return seconds[0] - before < 0.1;
+        });
     suspend(contender);
     return contender;
   }
@@ -230,23 +229,20 @@ public final class DispatchBenchmark extends TwinboxTest {
         .failFast(
             "It has exited. See target/processes",
             () -> ProcessHandle.of(contender.process().pid()).isEmpty())
-        .until(
-            () ->
-                recorder.messages() >= events
-                    && count("(SELECT FROM " + waiting + " LIMIT 1) AS waiting") == 0);
+        .until(() ->
+            recorder.messages() >= events
+                && count("(SELECT FROM " + waiting + " LIMIT 1) AS waiting") == 0);
   }
 
   /** Between two transactions: a suspended one would keep its locks. */
   private void suspend(Contender contender) {
     eventually()
-        .until(
-            () -> {
-              contender.process().signal("CONT");
-              contender.process().signal("STOP");
-              return count(
-                      "pg_stat_activity WHERE state <> 'idle' AND backend_type = 'client backend'")
-                  == 1;
-            });
+        .until(() -> {
+          contender.process().signal("CONT");
+          contender.process().signal("STOP");
+          return count("pg_stat_activity WHERE state <> 'idle' AND backend_type = 'client backend'")
+              == 1;
+        });
   }
 
   private double[] processorSeconds(Contender contender) {

@@ -17,7 +17,8 @@ final class MemoryLimit {
   static final String EVEN_KEYS =
       """
       SELECT lpad(to_hex(i * 4294967295 / n), 8, '0') || '-0000-8000-8000-000000000000' AS key
-      FROM CAST(? AS bigint) AS n, generate_series(1, n) AS i""";
+      FROM CAST(? AS bigint) AS n, generate_series(1, n) AS i\
+      """;
 
   private static final int ROUNDS = 3;
 

@@ -135,11 +135,10 @@ public final class ProduceBenchmark extends TwinboxTest {
       eventually()
           .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(200))
-          .until(
-              () -> {
-                memory.accumulateAndGet(Pod.peakMemory(job.pid()), Math::max);
-                return ProcessHandle.of(job.pid()).isEmpty();
-              });
+          .until(() -> {
+            memory.accumulateAndGet(Pod.peakMemory(job.pid()), Math::max);
+            return ProcessHandle.of(job.pid()).isEmpty();
+          });
       if (job.exitCode(PATIENCE) != 0 || count("pubsub_outbox_queue") != rows) {
         throw new IllegalStateException("Not all rows were queued:\n" + job.output());
       }

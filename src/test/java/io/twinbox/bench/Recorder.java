@@ -70,11 +70,10 @@ final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoClos
       // Generate message ids with as many digits as real Pub/Sub ids.
       response.addMessageIds(Long.toString(10_000_000_000_000_000L + messages.incrementAndGet()));
     }
-    responses.execute(
-        () -> {
-          client.onNext(response.build());
-          client.onCompleted();
-        });
+    responses.execute(() -> {
+      client.onNext(response.build());
+      client.onCompleted();
+    });
   }
 
   @Override

@@ -83,11 +83,10 @@ public final class RestoreBenchmark extends TwinboxTest {
       eventually()
           .atMost(Duration.ofMinutes(30))
           .pollInterval(Duration.ofMillis(200))
-          .until(
-              () -> {
-                memory[0] = Math.max(memory[0], Pod.peakMemory(process.pid()));
-                return !process.isAlive();
-              });
+          .until(() -> {
+            memory[0] = Math.max(memory[0], Pod.peakMemory(process.pid()));
+            return !process.isAlive();
+          });
       assertThat(process.exitCode(Duration.ofSeconds(1))).as(process.output()).isZero();
       System.out.printf(
           "%s%s: %.1f s, at most %d MiB, load %.1f%n",

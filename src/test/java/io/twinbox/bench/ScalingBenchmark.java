@@ -102,12 +102,11 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     double[] seconds = {0};
     eventually()
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              double before = seconds[0];
-              seconds[0] = pods.stream().mapToDouble(pod -> Pod.processorSeconds(pod.pid())).sum();
-              return seconds[0] - before < 0.2;
-            });
+        .until(() -> {
+          double before = seconds[0];
+          seconds[0] = pods.stream().mapToDouble(pod -> Pod.processorSeconds(pod.pid())).sum();
+          return seconds[0] - before < 0.2;
+        });
   }
 
   private void drain(int keys) {

@@ -228,12 +228,11 @@ public final class ServeBenchmark {
   private double drain(SampleServices services, int messages) {
     List<PubsubMessage> backlog =
         InvoicesSample.rows(messages).stream()
-            .map(
-                row ->
-                    PubsubMessage.newBuilder()
-                        .setData(ByteString.copyFromUtf8(row))
-                        .putAttributes("outbox_id", UUID.randomUUID().toString())
-                        .build())
+            .map(row ->
+                PubsubMessage.newBuilder()
+                    .setData(ByteString.copyFromUtf8(row))
+                    .putAttributes("outbox_id", UUID.randomUUID().toString())
+                    .build())
             .toList();
     long entries = services.count("ledger_entry");
     long start = System.nanoTime();
@@ -252,10 +251,9 @@ public final class ServeBenchmark {
   private void awaitRows(SampleServices services, String table, long rows) {
     Patience.whileAProcessStarts()
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              mostConnections = Math.max(mostConnections, together.count(SESSIONS));
-              return services.count(table) >= rows;
-            });
+        .until(() -> {
+          mostConnections = Math.max(mostConnections, together.count(SESSIONS));
+          return services.count(table) >= rows;
+        });
   }
 }

@@ -92,13 +92,12 @@ public final class ShopBenchmark extends TwinboxTest {
       System.out.printf(
           "Minute %d, after %,d effects and %,d stored messages:%n",
           minute, count("transactional_inbox"), count("transactional_inbox_dead_letter"));
-      pods.forEach(
-          (name, pod) ->
-              System.out.printf(
-                  "  %-30s %3.0fm, at most %d MiB%n",
-                  name,
-                  (Pod.processorSeconds(pod.pid()) - before.get(name)) / 60 * 1_000,
-                  Pod.peakMemory(pod.pid())));
+      pods.forEach((name, pod) ->
+          System.out.printf(
+              "  %-30s %3.0fm, at most %d MiB%n",
+              name,
+              (Pod.processorSeconds(pod.pid()) - before.get(name)) / 60 * 1_000,
+              Pod.peakMemory(pod.pid())));
     }
   }
 }

@@ -24,13 +24,15 @@ final class StockCamel extends RouteBuilder {
       sql:INSERT INTO ledger_entry (event_id, invoice_id, customer_id, event_type, total, posting, occurred_at) \
       VALUES (:#event_id, :#invoice_id, :#customer_id, :#event_type, CAST(:#total AS numeric), \
       CAST(:#total AS numeric) * CASE :#event_type WHEN 'issued' THEN 1 WHEN 'paid' THEN -1 ELSE 0 END, \
-      CAST(:#updated_at AS timestamptz))?noop=true""";
+      CAST(:#updated_at AS timestamptz))?noop=true\
+      """;
 
   private static final String UPDATE_BALANCE =
       """
       sql:INSERT INTO customer_balance AS b \
       VALUES (:#customer_id, CAST(:#total AS numeric) * CASE :#event_type WHEN 'issued' THEN 1 WHEN 'paid' THEN -1 ELSE 0 END, 1) \
-      ON CONFLICT (customer_id) DO UPDATE SET balance = b.balance + excluded.balance, entries = b.entries + 1?noop=true""";
+      ON CONFLICT (customer_id) DO UPDATE SET balance = b.balance + excluded.balance, entries = b.entries + 1?noop=true\
+      """;
 
   private final DataSource pool;
   private final String subscription;

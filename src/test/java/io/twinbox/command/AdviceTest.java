@@ -23,10 +23,9 @@ class AdviceTest extends CommandTestBase {
         .hasSizeGreaterThan(17)
         .allMatch(it -> it.matches("ok null|(delayed|needs repair) .{30,}"));
     assertThat(rows("overview", "state", "detail", "advice"))
-        .anyMatch(
-            it ->
-                it.matches(
-                    "rejected .*no event_key.*2026-01-05.*produce-clear-rejects --topic=orders --source='web shop'.*"));
+        .anyMatch(it ->
+            it.matches(
+                "rejected .*no event_key.*2026-01-05.*produce-clear-rejects --topic=orders --source='web shop'.*"));
 
     String texts =
         SqlResources.read("io/twinbox/operate/advice.properties")

@@ -410,11 +410,10 @@ class AmbiguousIdsTest extends CommandTestBase {
             "(?s).*?(DO \\$\\$\\s+BEGIN\\s+IF pg_relation_size.*?\\$\\$;).*", "$1");
     jdbc.execute("DELETE FROM pubsub_outbox_source");
     String warning =
-        jdbc.execute(
-            (Statement statement) -> {
-              statement.execute(seed.replace("100e6", "0"));
-              return statement.getWarnings().getMessage();
-            });
+        jdbc.execute((Statement statement) -> {
+          statement.execute(seed.replace("100e6", "0"));
+          return statement.getWarnings().getMessage();
+        });
 
     assertRefused("erase --reason=why --yes --ids=R-3", "Write " + refunds.get(0) + " for");
     assertThat(shown("inbox-dead", "event_key")).endsWith(refunds.get(0), refunds.get(1));

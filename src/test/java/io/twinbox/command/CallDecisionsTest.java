@@ -31,28 +31,28 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
   private static final List<String[]> STATES =
       table(
           """
-      a | none                                   | 1 |
-      b | none, untried                          | 0 |
-      c | not carried out                        | 1 | open_calls = 0
-      d | carried out                            | 1 | answer = 'refusal'
-      e | carried out                            | 1 | answer = 'success', at_most_once = true
-      f | carried out, several requests          | 1 | answer = 'refusal', partly_done = true
-      g | carried out, in use                    | 1 | answer = 'refusal', running = ARRAY[now()]
-      h | in flight                              | 1 | running = ARRAY[now()], doubt = 'recent', at_most_once = true
-      i | unknown                                | 1 | doubt = 'settled'
-      j | unknown, at most once                  | 1 | at_most_once = true
-      k | unknown, partly done                   | 1 | partly_done = true
-      l | unknown, partly done, at most once     | 1 | partly_done = true, at_most_once = true
-      m | unknown, in doubt, recent              | 0 | doubt = 'recent'
-      n | unknown, in doubt, recent, was failing | 1 | doubt = 'recent'
-      o | unknown, in doubt                      | 1 | doubt = 'old', at_most_once = true
-      p | unknown, in doubt, unclear             | 0 | doubt = 'unclear'
-      q | unknown, in doubt, recent, partly done | 1 | doubt = 'recent', partly_done = true
-      r | unknown, in doubt, partly done         | 1 | doubt = 'old', partly_done = true
-      s | unknown, in doubt                      | 0 | doubt = 'unclear', waived = true
-      t | unknown, settings changed              | 1 | settings_changed = true
-      u | unknown, partly done, settings changed | 1 | settings_changed = true, partly_done = true
-      """);
+          a | none                                   | 1 |
+          b | none, untried                          | 0 |
+          c | not carried out                        | 1 | open_calls = 0
+          d | carried out                            | 1 | answer = 'refusal'
+          e | carried out                            | 1 | answer = 'success', at_most_once = true
+          f | carried out, several requests          | 1 | answer = 'refusal', partly_done = true
+          g | carried out, in use                    | 1 | answer = 'refusal', running = ARRAY[now()]
+          h | in flight                              | 1 | running = ARRAY[now()], doubt = 'recent', at_most_once = true
+          i | unknown                                | 1 | doubt = 'settled'
+          j | unknown, at most once                  | 1 | at_most_once = true
+          k | unknown, partly done                   | 1 | partly_done = true
+          l | unknown, partly done, at most once     | 1 | partly_done = true, at_most_once = true
+          m | unknown, in doubt, recent              | 0 | doubt = 'recent'
+          n | unknown, in doubt, recent, was failing | 1 | doubt = 'recent'
+          o | unknown, in doubt                      | 1 | doubt = 'old', at_most_once = true
+          p | unknown, in doubt, unclear             | 0 | doubt = 'unclear'
+          q | unknown, in doubt, recent, partly done | 1 | doubt = 'recent', partly_done = true
+          r | unknown, in doubt, partly done         | 1 | doubt = 'old', partly_done = true
+          s | unknown, in doubt                      | 0 | doubt = 'unclear', waived = true
+          t | unknown, settings changed              | 1 | settings_changed = true
+          u | unknown, partly done, settings changed | 1 | settings_changed = true, partly_done = true
+          """);
 
   /**
    * The expected effect of each repair (row) on each call state (column). A dot: skipped. R:
@@ -63,35 +63,35 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
   private static final List<String[]> OUTCOMES =
       table(
               """
-      abcdefghijklmnopqrstu | way
-      R.RRRRRRRRRR.......RR | inbox-replay
-      R.RRRRRRRRRR.......RR | inbox-replay --error-like=422
-      R.RRRRRRRRRR.......RR | inbox-replay --error-like=service
-      R.RRRRRRRRRR.......RR | inbox-replay --error-like=%
-      ..................... | inbox-replay --error-like=key
-      .......R....SS..S.... | inbox-replay --error-like=call~is~recent
-      .R.....R....SS..S.... | inbox-replay --error-like=Restored
-      RRRRRRRRRRRR.......RR | inbox-replay --ids=IDS
-      RRRRRRRRRRRR.......RR | SELECT inbox_replay(ARRAY[IDS], 'r')
-      ..AAAAAAAAAAAAAAAAAAA | call-answer --id=EACH --answer=found
-      ..AAAAAAAAAAAAAAAAAAA | SELECT call_answer(id, 'found', 'r') FROM unnest(ARRAY[IDS]) AS id
-      ....A....A.A..A...... | SELECT call_answer_all(ARRAY[IDS], 'found', 'r')
-      ..K.................. | call-repeat
-      ..K.................. | SELECT call_repeat(ARRAY[IDS], false, 'r')
-      ........KK..KKKK..WK. | call-never-made --ids=IDS
-      ........KK..KKKK..WK. | SELECT call_repeat(ARRAY[IDS], true, 'r')
-      ........KKKKKKKKKKWKK | call-start-over --ids=IDS
-      ........KKKKKKKKKKWKK | SELECT call_start_over(ARRAY[IDS], 'r')
-      ...K................. | call-resend --id=EACH --refusal=refus
-      ..................... | call-resend --id=IDS --refusal=refus
-      ...................CC | call-same-account --ids=IDS
-      .......A....AAAAAAA.. | call-settle --made=DIR/all.csv
-      ............MMM...W.. | call-settle --made=DIR/none.csv --count=1 --others=make
-      ............MMMM..W.. | call-settle --made=DIR/none.csv --count=1 --others=make-all
-      ............WWWW..W.. | call-settle --made=DIR/none.csv --others=waive
-      .W................... | SELECT inbox_store_history('charges', jsonb_agg(to_jsonb(e)), 'r') FROM (SELECT key, message_id, '' AS payload, json '{}' AS attributes, true AS waived FROM inbox_message) AS e
-      DDDDDDD.DDDDDDDDDDDDD | inbox-discard --ids=IDS
-      """)
+              abcdefghijklmnopqrstu | way
+              R.RRRRRRRRRR.......RR | inbox-replay
+              R.RRRRRRRRRR.......RR | inbox-replay --error-like=422
+              R.RRRRRRRRRR.......RR | inbox-replay --error-like=service
+              R.RRRRRRRRRR.......RR | inbox-replay --error-like=%
+              ..................... | inbox-replay --error-like=key
+              .......R....SS..S.... | inbox-replay --error-like=call~is~recent
+              .R.....R....SS..S.... | inbox-replay --error-like=Restored
+              RRRRRRRRRRRR.......RR | inbox-replay --ids=IDS
+              RRRRRRRRRRRR.......RR | SELECT inbox_replay(ARRAY[IDS], 'r')
+              ..AAAAAAAAAAAAAAAAAAA | call-answer --id=EACH --answer=found
+              ..AAAAAAAAAAAAAAAAAAA | SELECT call_answer(id, 'found', 'r') FROM unnest(ARRAY[IDS]) AS id
+              ....A....A.A..A...... | SELECT call_answer_all(ARRAY[IDS], 'found', 'r')
+              ..K.................. | call-repeat
+              ..K.................. | SELECT call_repeat(ARRAY[IDS], false, 'r')
+              ........KK..KKKK..WK. | call-never-made --ids=IDS
+              ........KK..KKKK..WK. | SELECT call_repeat(ARRAY[IDS], true, 'r')
+              ........KKKKKKKKKKWKK | call-start-over --ids=IDS
+              ........KKKKKKKKKKWKK | SELECT call_start_over(ARRAY[IDS], 'r')
+              ...K................. | call-resend --id=EACH --refusal=refus
+              ..................... | call-resend --id=IDS --refusal=refus
+              ...................CC | call-same-account --ids=IDS
+              .......A....AAAAAAA.. | call-settle --made=DIR/all.csv
+              ............MMM...W.. | call-settle --made=DIR/none.csv --count=1 --others=make
+              ............MMMM..W.. | call-settle --made=DIR/none.csv --count=1 --others=make-all
+              ............WWWW..W.. | call-settle --made=DIR/none.csv --others=waive
+              .W................... | SELECT inbox_store_history('charges', jsonb_agg(to_jsonb(e)), 'r') FROM (SELECT key, message_id, '' AS payload, json '{}' AS attributes, true AS waived FROM inbox_message) AS e
+              DDDDDDD.DDDDDDDDDDDDD | inbox-discard --ids=IDS
+              """)
           .stream()
           .skip(1)
           .toList();
@@ -163,15 +163,14 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
     for (Map<String, Object> offer :
         jdbc.queryForList(
             """
-        SELECT CAST(id AS int), call.state, string_to_table(r.repairs, ', ') AS repair
-        FROM inbox_call AS call, unnest(ARRAY['dead', 'failing']) AS message, twinbox_repairs('inbox', message, call.state, true) AS r
-        """)) {
+            SELECT CAST(id AS int), call.state, string_to_table(r.repairs, ', ') AS repair
+            FROM inbox_call AS call, unnest(ARRAY['dead', 'failing']) AS message, twinbox_repairs('inbox', message, call.state, true) AS r
+            """)) {
       assertThat(OUTCOMES)
           .as("%s", offer)
-          .anyMatch(
-              way ->
-                  way[1].matches(offer.get("repair") + "( --ids?=.*)?")
-                      && way[0].charAt((int) offer.get("id") - 1) != '.');
+          .anyMatch(way ->
+              way[1].matches(offer.get("repair") + "( --ids?=.*)?")
+                  && way[0].charAt((int) offer.get("id") - 1) != '.');
     }
   }
 
@@ -185,11 +184,10 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       for (String id : way.contains("EACH") ? ids : List.of("")) {
         run(
             Stream.of((command + " --reason=r --yes").split(" "))
-                .map(
-                    word ->
-                        word.replace('~', ' ')
-                            .replace("EACH", prefix + id)
-                            .replace("DIR", topicDir.toString()))
+                .map(word ->
+                    word.replace('~', ' ')
+                        .replace("EACH", prefix + id)
+                        .replace("DIR", topicDir.toString()))
                 .toArray(String[]::new));
       }
     }
@@ -215,11 +213,10 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       CompletableFuture<Integer> repair =
           CompletableFuture.supplyAsync(() -> commit("call-resend --id=d --refusal=refusal"));
       eventually()
-          .until(
-              () ->
-                  count(
-                          "pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
-                      > 0);
+          .until(() ->
+              count(
+                      "pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
+                  > 0);
       pod.commit();
       repair.join();
     }

@@ -27,9 +27,8 @@ class ChangedRowsTest extends CommandTestBase {
         "SELECT outbox_put('other', 'line ' || i, event_key => 'O-1') FROM generate_series(1, 2) AS i");
 
     assertThat(rows("overview", "step", "name", "state", "count", "health", "error"))
-        .anyMatch(
-            row ->
-                row.matches("outbox shop changed 2 needs repair .*: O-2, O-1\\..*accept-changed."));
+        .anyMatch(row ->
+            row.matches("outbox shop changed 2 needs repair .*: O-2, O-1\\..*accept-changed."));
     assertThat(rows("status", "name", "state", "count"))
         .contains("orders changed 2", "other changed 1");
     assertThat(rows("search --for=event:O-1", "changed"))
@@ -88,12 +87,11 @@ class ChangedRowsTest extends CommandTestBase {
     emit("O-1", "78.00", "7.80");
     String id = rows("changed-rows", "id").get(0);
     String hint =
-        jdbc.execute(
-            (Statement statement) -> {
-              statement.execute(
-                  "SELECT outbox_put('orders', '7.80', event_key => 'O-1', source => 'shop')");
-              return ((PSQLWarning) statement.getWarnings()).getServerErrorMessage().getHint();
-            });
+        jdbc.execute((Statement statement) -> {
+          statement.execute(
+              "SELECT outbox_put('orders', '7.80', event_key => 'O-1', source => 'shop')");
+          return ((PSQLWarning) statement.getWarnings()).getServerErrorMessage().getHint();
+        });
     List<String> forOneEvent =
         List.of(
             rows("search --for=O-1", "changed").get(0),
@@ -102,10 +100,9 @@ class ChangedRowsTest extends CommandTestBase {
     assertThat(List.of(hint, rows("overview", "error").toString()))
         .allSatisfy(advice -> assertThat(advice).contains("charged in addition", "difference"));
     assertThat(forOneEvent)
-        .allSatisfy(
-            advice ->
-                assertThat(advice)
-                    .contains("charged in addition", "difference", "accept-changed --ids=" + id));
+        .allSatisfy(advice ->
+            assertThat(advice)
+                .contains("charged in addition", "difference", "accept-changed --ids=" + id));
   }
 
   private void emit(String key, String... payloads) {

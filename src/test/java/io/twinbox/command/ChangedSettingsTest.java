@@ -59,10 +59,9 @@ class ChangedSettingsTest extends CommandTestBase {
 
   private void await(int applied, int dead) {
     eventually()
-        .until(
-            () ->
-                count("effect") == applied
-                    && count("inbox_message WHERE state = 'dead' AND NOT replay") == dead);
+        .until(() ->
+            count("effect") == applied
+                && count("inbox_message WHERE state = 'dead' AND NOT replay") == dead);
   }
 
   @Test
@@ -123,10 +122,9 @@ class ChangedSettingsTest extends CommandTestBase {
     List<String> sets = err.toString().lines().filter(line -> line.contains("--ids=")).toList();
     assertThat(sets).hasSize(2);
     assertThat(sets.get(0)).startsWith("3 of ledger, first made from 20");
-    assertThatThrownBy(
-            () ->
-                jdbc.execute(
-                    "SELECT call_decide('same-account', array_agg(id), 'rotated') FROM inbox_dead"))
+    assertThatThrownBy(() ->
+            jdbc.execute(
+                "SELECT call_decide('same-account', array_agg(id), 'rotated') FROM inbox_dead"))
         .hasMessageContaining("2 different sets of settings");
     assertThat(count("inbox_dead WHERE NOT replay")).isEqualTo(5);
 

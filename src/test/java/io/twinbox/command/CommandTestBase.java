@@ -89,11 +89,10 @@ abstract class CommandTestBase extends TwinboxTest {
                 SqlResources.read("sql/metrics/%s.sql".formatted(file)),
                 Map.of("topic", TOPIC, "consumer", "ledger", "source", "usage"))
             .stream()
-            .map(
-                row ->
-                    Stream.of(columns)
-                        .map(name -> String.valueOf(row.get(name)))
-                        .collect(Collectors.joining(" ")))
+            .map(row ->
+                Stream.of(columns)
+                    .map(name -> String.valueOf(row.get(name)))
+                    .collect(Collectors.joining(" ")))
             .toList();
   }
 }

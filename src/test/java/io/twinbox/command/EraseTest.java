@@ -63,9 +63,8 @@ class EraseTest extends CommandTestBase {
     return jdbc
         .queryForList("SELECT tablename FROM pg_tables WHERE schemaname = 'public'", String.class)
         .stream()
-        .filter(
-            table ->
-                count("%s AS t WHERE CAST(t AS text) ~ 'Erika|%s'".formatted(table, bytes)) > 0)
+        .filter(table ->
+            count("%s AS t WHERE CAST(t AS text) ~ 'Erika|%s'".formatted(table, bytes)) > 0)
         .toList();
   }
 

@@ -355,9 +355,9 @@ class HistoryCallsTest extends CommandTestBase {
 
   private static String rows(String name, int count, String watermark) {
     return """
-        SELECT CONCAT('%1$s ', CAST(n AS STRING)) AS event_key, CONCAT('%1$s ', CAST(n AS STRING)) AS payload, TIMESTAMP '%3$s' AS watermark
-        FROM UNNEST(GENERATE_ARRAY(1, %2$d)) AS n
-        """
+    SELECT CONCAT('%1$s ', CAST(n AS STRING)) AS event_key, CONCAT('%1$s ', CAST(n AS STRING)) AS payload, TIMESTAMP '%3$s' AS watermark
+    FROM UNNEST(GENERATE_ARRAY(1, %2$d)) AS n
+    """
         .formatted(name, count, watermark);
   }
 

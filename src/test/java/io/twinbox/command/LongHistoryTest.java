@@ -77,48 +77,42 @@ class LongHistoryTest extends CommandTestBase {
     for (String key : List.of("INV-77", "INV-77/issued")) {
       pages.put(
           "search " + key,
-          pages(
-              session ->
-                  assertThat(
-                          Databases.jdbc(session)
-                              .queryForList(
-                                  SqlResources.read("sql/operations/search.sql"),
-                                  SqlOperations.settings(environment)
-                                      .addValue("for", key)
-                                      .addValue("limit", 100)))
-                      .hasSize(1)));
+          pages(session ->
+              assertThat(
+                      Databases.jdbc(session)
+                          .queryForList(
+                              SqlResources.read("sql/operations/search.sql"),
+                              SqlOperations.settings(environment)
+                                  .addValue("for", key)
+                                  .addValue("limit", 100)))
+                  .hasSize(1)));
     }
     for (String look :
         List.of("operations/overview", "operations/reconcile-status", "commands/shared/topics")) {
       String sql = SqlResources.read("sql/" + look + ".sql");
       pages.put(
           look,
-          pages(
-              session ->
-                  Databases.jdbc(session).queryForList(sql, SqlOperations.settings(environment))));
+          pages(session ->
+              Databases.jdbc(session).queryForList(sql, SqlOperations.settings(environment))));
     }
     pages.put(
         "reconcile",
-        pages(
-            session -> {
-              Instant now = Instant.now();
-              Settlement settled =
-                  Settlement.begin(
-                      environment, session, session, now.minus(Duration.ofDays(1)), now);
-              settled.settle(session, session, false, true, Map.of());
-              settled.facts().addValue("follows_own_key", false);
-              assertThat(
-                      new Reconciliation(session, session).run(settled.facts(), now, 10, "twinbox"))
-                  .extracting(state -> state.events() + " " + state.state())
-                  .containsExactly("10000 applied");
-            }));
+        pages(session -> {
+          Instant now = Instant.now();
+          Settlement settled =
+              Settlement.begin(environment, session, session, now.minus(Duration.ofDays(1)), now);
+          settled.settle(session, session, false, true, Map.of());
+          settled.facts().addValue("follows_own_key", false);
+          assertThat(new Reconciliation(session, session).run(settled.facts(), now, 10, "twinbox"))
+              .extracting(state -> state.events() + " " + state.state())
+              .containsExactly("10000 applied");
+        }));
     jdbc.execute("SELECT outbox_put('orders', 'x', event_key => 'R-3', source => 'refunds')");
     String find = "SELECT id FROM outbox_find('orders', '', 'R-3') WHERE id IS NOT NULL";
     pages.put(
         "a key of a further source",
-        pages(
-            session ->
-                assertThat(Databases.jdbc(session).queryForList(find, Map.of())).hasSize(1)));
+        pages(session ->
+            assertThat(Databases.jdbc(session).queryForList(find, Map.of())).hasSize(1)));
     String spell =
         """
         SELECT spelled
@@ -126,10 +120,9 @@ class LongHistoryTest extends CommandTestBase {
         """;
     pages.put(
         "the keys of a listing",
-        pages(
-            session ->
-                assertThat(Databases.jdbc(session).queryForList(spell, Map.of(), String.class))
-                    .containsExactly("R-3")));
+        pages(session ->
+            assertThat(Databases.jdbc(session).queryForList(spell, Map.of(), String.class))
+                .containsExactly("R-3")));
     return pages;
   }
 

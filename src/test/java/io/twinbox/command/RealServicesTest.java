@@ -105,12 +105,11 @@ class RealServicesTest extends CommandTestBase {
 
     long back = Instant.now().getEpochSecond();
     jdbc.execute("UPDATE tenant SET token = 'hush-new'");
-    service.answerWith(
-        request ->
-            isSignedAfter(request, back)
-                    && request.headers().get("authorization").equals("Bearer hush-new")
-                ? null
-                : new Answer(401, "{}"));
+    service.answerWith(request ->
+        isSignedAfter(request, back)
+                && request.headers().get("authorization").equals("Bearer hush-new")
+            ? null
+            : new Answer(401, "{}"));
 
     eventually().until(() -> effects().size() == 1);
     assertThat(service.requests().stream().map(it -> it.key() + it.path() + it.body()).distinct())
@@ -188,9 +187,8 @@ class RealServicesTest extends CommandTestBase {
   void aCallWithAnUnknownOutcomeStaysUnknownIfTheServiceRejectsItsRetry() throws IOException {
     route("call", SEND.formatted("?finalStatusCodes=422"));
     AtomicBoolean isFirst = new AtomicBoolean(true);
-    service.answerWith(
-        request ->
-            new Answer(request.key().equals("b") && isFirst.getAndSet(false) ? 502 : 422, "{}"));
+    service.answerWith(request ->
+        new Answer(request.key().equals("b") && isFirst.getAndSet(false) ? 502 : 422, "{}"));
     consume();
     event("a", "a");
     event("b", "a");
@@ -236,17 +234,16 @@ class RealServicesTest extends CommandTestBase {
             + SEND.formatted("/first?httpMethod=GET").repeat(requestsPerCall - 1)
             + SEND.formatted(""));
     List<Long> accepted = new ArrayList<>();
-    service.answerWith(
-        request -> {
-          synchronized (accepted) {
-            long now = System.nanoTime();
-            if (accepted.size() >= 5 && now - accepted.get(accepted.size() - 5) < 1e9) {
-              return new Answer(429, "{}");
-            }
-            accepted.add(now);
-            return new Answer(200, "{}");
-          }
-        });
+    service.answerWith(request -> {
+      synchronized (accepted) {
+        long now = System.nanoTime();
+        if (accepted.size() >= 5 && now - accepted.get(accepted.size() - 5) < 1e9) {
+          return new Answer(429, "{}");
+        }
+        accepted.add(now);
+        return new Answer(200, "{}");
+      }
+    });
     for (int pod = 0; pod < 3; pod++) {
       consume(Manual.block(PAGE, "A rate limit", "properties"), "twinbox.consume.max-attempts=1");
     }

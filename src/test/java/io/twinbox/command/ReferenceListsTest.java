@@ -19,7 +19,8 @@ class ReferenceListsTest extends CommandTestBase {
       """
       SELECT format('%s(%s) RETURNS %s', proname, pg_get_function_arguments(oid), pg_get_function_result(oid))
       FROM pg_proc
-      WHERE proname = ?""";
+      WHERE proname = ?\
+      """;
 
   /** Anybody may execute the overloads that only convert arguments, so all overloads count. */
   private static final String MAY_CALL =

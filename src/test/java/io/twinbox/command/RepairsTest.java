@@ -110,10 +110,10 @@ class RepairsTest extends CommandTestBase {
       quoteCharacter = '"',
       textBlock =
           """
-      inbox-discard   | answer = 'charged'
-      inbox-replay    | key_number = 2
-      call-never-made | open_calls = 2
-      """)
+          inbox-discard   | answer = 'charged'
+          inbox-replay    | key_number = 2
+          call-never-made | open_calls = 2
+          """)
   void aCommitLeavesAMessageAloneIfItsCallHasChangedSinceTheDryRun(String operation, String change)
       throws IOException {
     Runnable meanwhile =
@@ -194,12 +194,12 @@ class RepairsTest extends CommandTestBase {
       quoteCharacter = '"',
       textBlock =
           """
-      call-never-made --ids=INV-1                | open_calls = 1
-      call-start-over --ids=INV-1                | open_calls = 1, partly_done = true
-      call-repeat                                | open_calls = 0
-      call-resend --id=INV-1 --refusal=no        | answer = 'no'
-      call-same-account --ids=INV-1              | settings_changed = true
-      """)
+          call-never-made --ids=INV-1                | open_calls = 1
+          call-start-over --ids=INV-1                | open_calls = 1, partly_done = true
+          call-repeat                                | open_calls = 0
+          call-resend --id=INV-1 --refusal=no        | answer = 'no'
+          call-same-account --ids=INV-1              | settings_changed = true
+          """)
   void aSecondDecisionAboutACallNeedsAnotherReason(String command, String outcome) {
     String consume =
         CALL.formatted(outcome) + "; UPDATE transactional_inbox_dead_letter SET replay = false";

@@ -372,10 +372,8 @@ INSERT INTO pubsub_outbox_done SELECT id, topic_name, source, payload_hash, now(
       Databases.jdbc(blocker).getJdbcOperations().execute("LOCK twinbox_audit IN SHARE MODE");
       CompletableFuture<String> restore = CompletableFuture.supplyAsync(() -> repair("restore"));
       eventually()
-          .until(
-              () ->
-                  count("pg_locks WHERE NOT granted AND relation = to_regclass('twinbox_audit')")
-                      > 0);
+          .until(() ->
+              count("pg_locks WHERE NOT granted AND relation = to_regclass('twinbox_audit')") > 0);
       emit("during");
       blocker.commit();
       restore.join();

@@ -58,14 +58,13 @@ abstract class RestoreTestBase extends CommandTestBase {
     topicFile(
         "post.sql",
         "INSERT INTO effect (what, response) VALUES (convert_from(:#${body}, 'UTF8'), :#${variable.response})");
-    provider.answerWith(
-        request ->
-            remembered.computeIfAbsent(
-                request.key(),
-                key -> {
-                  charges.add(new Charge(key, request.body()));
-                  return new Answer(201, "charged-" + request.body());
-                }));
+    provider.answerWith(request ->
+        remembered.computeIfAbsent(
+            request.key(),
+            key -> {
+              charges.add(new Charge(key, request.body()));
+              return new Answer(201, "charged-" + request.body());
+            }));
   }
 
   @AfterEach
@@ -148,12 +147,11 @@ abstract class RestoreTestBase extends CommandTestBase {
 
   void settle(int calls) throws IOException {
     eventually()
-        .until(
-            () ->
-                inbox.queryForObject(
-                        "SELECT count(*) FROM transactional_inbox_call WHERE doubt <> 'settled'",
-                        Integer.class)
-                    == calls);
+        .until(() ->
+            inbox.queryForObject(
+                    "SELECT count(*) FROM transactional_inbox_call WHERE doubt <> 'settled'",
+                    Integer.class)
+                == calls);
     repair("call-settle --others=make-all " + exportCharges());
   }
 

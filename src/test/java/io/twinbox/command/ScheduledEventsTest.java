@@ -77,10 +77,9 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
         List.of("'{}'", "'{}'::text", "'{}'::bytea", "'{}'::json", "'{}'::jsonb")) {
       jdbc.execute(
           Stream.of("", "'{}',", "NULL,", "'{}'::text,", "'{}'::json,", "'{}'::jsonb,")
-              .map(
-                  attributes ->
-                      "outbox_schedule('orders', %s, %s event_key => 'a', due_at => now())"
-                          .formatted(payload, attributes))
+              .map(attributes ->
+                  "outbox_schedule('orders', %s, %s event_key => 'a', due_at => now())"
+                      .formatted(payload, attributes))
               .collect(Collectors.joining(", ", "SET ROLE twinbox_emit; SELECT ", "")));
     }
     assertThat(count("produce_changed")).isZero();
@@ -103,13 +102,10 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
             "needs a time",
             "'{\"n\": 1}', event_key => 'a', due_at => now()",
             "Pub/Sub would reject")
-        .forEach(
-            (arguments, error) ->
-                assertThatThrownBy(
-                        () ->
-                            jdbc.execute(
-                                "SELECT outbox_schedule('orders', 'x', %s)".formatted(arguments)))
-                    .hasMessageContaining(error));
+        .forEach((arguments, error) ->
+            assertThatThrownBy(() ->
+                    jdbc.execute("SELECT outbox_schedule('orders', 'x', %s)".formatted(arguments)))
+                .hasMessageContaining(error));
   }
 
   @ParameterizedTest

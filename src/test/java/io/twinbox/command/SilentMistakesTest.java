@@ -22,7 +22,8 @@ class SilentMistakesTest extends CommandTestBase {
 
   private static final String REFUND =
       """
-      {unmarshal: {json: {}}}, {setBody: {simple: '${map(total, ${body[totl]})}'}}, {to: '{{provider.url}}/refunds'}""";
+      {unmarshal: {json: {}}}, {setBody: {simple: '${map(total, ${body[totl]})}'}}, {to: '{{provider.url}}/refunds'}\
+      """;
 
   @AutoClose private final LocalProvider provider = new LocalProvider(0);
 
@@ -122,7 +123,8 @@ class SilentMistakesTest extends CommandTestBase {
         {to: '{{provider.url}}/charges'},
         {to: {uri: 'sql:SELECT account FROM seller?outputType=SelectOne', variableReceive: account}},
         {setBody: {simple: '${map(total, 5, to, ${variable.account})}'}}, {setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}/b'}},
-        {to: '{{provider.url}}/transfers'}"""
+        {to: '{{provider.url}}/transfers'}\
+        """
             .replace("\n", " "));
     provider.answerWith(request -> new LocalProvider.Answer(200, "{}"));
     createTopicAndSubscription();

@@ -181,9 +181,8 @@ class StuckEventsTest extends CommandTestBase {
     assertThat(err.toString()).contains("outcome --repair=1");
 
     CompletableFuture<Integer> exit =
-        CompletableFuture.supplyAsync(
-            () ->
-                run("inbox-replay", "--ids=stored:2,stored:3", "--reason=why", "--yes", "--wait"));
+        CompletableFuture.supplyAsync(() ->
+            run("inbox-replay", "--ids=stored:2,stored:3", "--reason=why", "--yes", "--wait"));
     eventually().until(() -> count("inbox_dead WHERE replay") == 3);
     jdbc.execute(
         """

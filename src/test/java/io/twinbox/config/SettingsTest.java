@@ -47,13 +47,12 @@ class SettingsTest {
             new SystemEnvironmentPropertySource(
                 StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
                 new HashMap<>(variables)));
-    assertThatThrownBy(
-        () ->
-            new SpringApplicationBuilder(TwinboxApplication.class)
-                .environment(environment)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .run());
+    assertThatThrownBy(() ->
+        new SpringApplicationBuilder(TwinboxApplication.class)
+            .environment(environment)
+            .web(WebApplicationType.NONE)
+            .registerShutdownHook(false)
+            .run());
     assertThat(output)
         .contains("APPLICATION FAILED TO START")
         .doesNotContain("\tat ", "geheim", "Error creating bean");

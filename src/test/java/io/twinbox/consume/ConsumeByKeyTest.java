@@ -80,11 +80,10 @@ class ConsumeByKeyTest extends TwinboxTest {
     run("inbox-assign-key", Map.of("ids", "stored:3", "key", "closed:9", "reason", "test"));
     run("inbox-replay", Map.of("reason", "test"));
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(deadLetters())
-                    .containsExactlyInAnyOrder(
-                        "failed 1", "closed:9 assigned failed 2", "closed:1 failed 2"));
+        .untilAsserted(() ->
+            assertThat(deadLetters())
+                .containsExactlyInAnyOrder(
+                    "failed 1", "closed:9 assigned failed 2", "closed:1 failed 2"));
 
     jdbc.execute("ALTER TABLE effect DROP CONSTRAINT closed");
     run("inbox-replay", Map.of("reason", "test"));

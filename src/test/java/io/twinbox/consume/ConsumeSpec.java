@@ -281,12 +281,10 @@ abstract class ConsumeSpec extends TwinboxTest {
       eventually().until(() -> count("effect WHERE what LIKE 'other%'") == 100 && backlog() == 0);
       // On a busy machine, an attempt may have ended for want of a connection instead.
       eventually()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          jdbc.queryForList("SELECT last_error FROM inbox_failing", String.class))
-                      .hasSize(80)
-                      .allMatch(error -> error.contains("Waiting for a lock")));
+          .untilAsserted(() ->
+              assertThat(jdbc.queryForList("SELECT last_error FROM inbox_failing", String.class))
+                  .hasSize(80)
+                  .allMatch(error -> error.contains("Waiting for a lock")));
       assertThat(count("inbox_message WHERE attempts > 1")).as("1 while it is tried").isZero();
       // A retry that has had the whole lock-timeout
       String longest =
@@ -298,12 +296,11 @@ abstract class ConsumeSpec extends TwinboxTest {
     }
 
     eventually()
-        .until(
-            () -> {
-              jdbc.execute(
-                  "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE attempts = 0");
-              return count("transactional_inbox_dead_letter") == 0;
-            });
+        .until(() -> {
+          jdbc.execute(
+              "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE attempts = 0");
+          return count("transactional_inbox_dead_letter") == 0;
+        });
     assertThat(count("effect")).isEqualTo(180);
     assertThat(count("customer WHERE events = 80")).isOne();
   }
@@ -537,13 +534,12 @@ abstract class ConsumeSpec extends TwinboxTest {
       for (String text : List.of("ended", "locked")) {
         publish(text, key(text));
         eventually()
-            .until(
-                () -> {
-                  jdbc.execute(
-                      "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE due_at BETWEEN"
-                          + " now() + interval '1 s' AND now() + interval '50 s'");
-                  return effects().contains(text);
-                });
+            .until(() -> {
+              jdbc.execute(
+                  "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE due_at BETWEEN"
+                      + " now() + interval '1 s' AND now() + interval '50 s'");
+              return effects().contains(text);
+            });
       }
     }
     assertThat(count("effect")).isEqualTo(2);

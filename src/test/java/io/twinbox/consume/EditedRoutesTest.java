@@ -136,7 +136,8 @@ class EditedRoutesTest extends TwinboxTest {
         {setHeader: {name: rows, simple: '${body.size}'}}, \
         {setBody: {constant: '{"outbox_id": "map", "zone": "b"}'}}, {unmarshal: {json: {}}}, \
         {setHeader: {name: CamelGooglePubsubAttributes, simple: '${body}'}}, \
-        {setBody: {simple: '${variable.events}'}}""");
+        {setBody: {simple: '${variable.events}'}}\
+        """);
     insertBefore(
         "publish", "publish-send", "{setVariable: {name: events, simple: '${body}'}}, " + steps);
 

@@ -33,11 +33,10 @@ public final class ManualWorkers {
             Workers.class,
             withSettings()
                 .stubOnly()
-                .defaultAnswer(
-                    add -> {
-                      taken.add(add.getArgument(0));
-                      return null;
-                    }));
+                .defaultAnswer(add -> {
+                  taken.add(add.getArgument(0));
+                  return null;
+                }));
     setField(beans.getBean(StoredMessages.class), "workers", queue);
   }
 

@@ -130,12 +130,11 @@ class MessageKeyTest {
     Map<String, List<String>> lists = new HashMap<>();
     for (int i = 0; i < 1000; i++) {
       List<String> values =
-          Stream.generate(
-                  () ->
-                      random
-                          .ints(1 + random.nextInt(3), 0, pieces.size())
-                          .mapToObj(pieces::get)
-                          .collect(Collectors.joining()))
+          Stream.generate(() ->
+                  random
+                      .ints(1 + random.nextInt(3), 0, pieces.size())
+                      .mapToObj(pieces::get)
+                      .collect(Collectors.joining()))
               .limit(2)
               .toList();
       String payload = JSON.valueToTree(Map.of("b", values.get(1))).toString();

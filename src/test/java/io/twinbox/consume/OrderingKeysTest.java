@@ -83,12 +83,11 @@ class OrderingKeysTest extends TwinboxTest {
 
     publish(
         Stream.of("plan", "cancel", "later")
-            .map(
-                id ->
-                    message(
-                        id,
-                        Map.of("outbox_id", id, "outbox_created_at", Instant.now().toString()),
-                        "customer"))
+            .map(id ->
+                message(
+                    id,
+                    Map.of("outbox_id", id, "outbox_created_at", Instant.now().toString()),
+                    "customer"))
             .toList());
 
     eventually().until(() -> count("effect") == 4);

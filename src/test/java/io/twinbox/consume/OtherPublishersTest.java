@@ -92,21 +92,16 @@ class OtherPublishersTest {
             .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
     assertThat(settings).containsOnlyKeys(EVENTS.keySet());
 
-    settings.forEach(
-        (publisher, setting) -> {
-          MessageKey keys = new MessageKey(new KeyProperties(setting, "outbox_id"));
-          List<PubsubMessage> events = EVENTS.get(publisher);
-          assertThat(events)
-              .as(publisher)
-              .map(keys::of)
-              .doesNotContainNull()
-              .doesNotHaveDuplicates();
-          for (PubsubMessage event : events) {
-            String again = keys.of(event.toBuilder().setMessageId("3").build());
-            assertThat(again.equals(keys.of(event)))
-                .as(publisher)
-                .isEqualTo(!setting.equals("message-id"));
-          }
-        });
+    settings.forEach((publisher, setting) -> {
+      MessageKey keys = new MessageKey(new KeyProperties(setting, "outbox_id"));
+      List<PubsubMessage> events = EVENTS.get(publisher);
+      assertThat(events).as(publisher).map(keys::of).doesNotContainNull().doesNotHaveDuplicates();
+      for (PubsubMessage event : events) {
+        String again = keys.of(event.toBuilder().setMessageId("3").build());
+        assertThat(again.equals(keys.of(event)))
+            .as(publisher)
+            .isEqualTo(!setting.equals("message-id"));
+      }
+    });
   }
 }

@@ -68,12 +68,11 @@ class SerializableTest extends TwinboxTest {
   /** Publishes a booking request for each guest. Five consecutive guests want the same room. */
   private void request(int guests, IntFunction<String> orderingKey) {
     IntStream.range(0, guests)
-        .mapToObj(
-            i ->
-                message(
-                    "{}",
-                    Map.of("outbox_id", "id-" + i, "guest", "" + i, "room", "" + i / 5),
-                    orderingKey.apply(i)))
+        .mapToObj(i ->
+            message(
+                "{}",
+                Map.of("outbox_id", "id-" + i, "guest", "" + i, "room", "" + i / 5),
+                orderingKey.apply(i)))
         .collect(groupingBy(PubsubMessage::getOrderingKey))
         .values()
         .forEach(this::publish);

@@ -49,10 +49,9 @@ class SubscriptionConsumerTest extends TwinboxTest {
     PubSubClients failing = mock(PubSubClients.class);
     ReflectionTestUtils.setField(consumer, "clients", failing);
     eventually()
-        .until(
-            () ->
-                check(twinbox).startsWith("DOWN")
-                    && !mockingDetails(failing).getInvocations().isEmpty());
+        .until(() ->
+            check(twinbox).startsWith("DOWN")
+                && !mockingDetails(failing).getInvocations().isEmpty());
     ReflectionTestUtils.setField(consumer, "clients", twinbox.getBean(PubSubClients.class));
 
     pubSub.createSubscription(PROJECT, SUBSCRIPTION, TOPIC);
@@ -150,15 +149,13 @@ class SubscriptionConsumerTest extends TwinboxTest {
     // The client logs this after it has taken them from its queue, and before it sends them.
     Logger client = Logger.getLogger("ack-batch");
     client.setLevel(Level.FINER);
-    client.setFilter(
-        line -> {
-          if (line.getMessage().startsWith("Sending {0} ACKs")
-              && line.getParameters()[0].equals(1)) {
-            sender.complete(line.getLongThreadID());
-            gate.join();
-          }
-          return false;
-        });
+    client.setFilter(line -> {
+      if (line.getMessage().startsWith("Sending {0} ACKs") && line.getParameters()[0].equals(1)) {
+        sender.complete(line.getLongThreadID());
+        gate.join();
+      }
+      return false;
+    });
     CompletableFuture<Void> stopped;
     try {
       publish("event", Map.of("outbox_id", "last"));
@@ -225,13 +222,12 @@ class SubscriptionConsumerTest extends TwinboxTest {
   }
 
   private static CompletableFuture<Void> run(Operation operation) {
-    return CompletableFuture.runAsync(
-        () -> {
-          try {
-            operation.run();
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
-        });
+    return CompletableFuture.runAsync(() -> {
+      try {
+        operation.run();
+      } catch (Exception e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 }

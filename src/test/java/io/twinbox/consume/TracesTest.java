@@ -116,18 +116,16 @@ class TracesTest extends TwinboxTest {
         .containsKey("error.type");
     assertThat(spans.get(1).tags()).containsEntry("twinbox.outcome", "applied");
     assertThat(spans)
-        .allSatisfy(
-            span -> {
-              assertThat(span.trace()).isEqualTo(trace);
-              assertThat(span.parent()).isEqualTo(CALLER);
-              assertThat(span.name()).isEqualTo("process orders-ledger");
-              assertThat(span.tags())
-                  .containsEntry("messaging.system", "gcp_pubsub")
-                  .containsEntry("messaging.destination.name", TOPIC)
-                  .containsEntry(
-                      "messaging.message.id",
-                      published().get(published().size() - 1).getMessageId());
-            });
+        .allSatisfy(span -> {
+          assertThat(span.trace()).isEqualTo(trace);
+          assertThat(span.parent()).isEqualTo(CALLER);
+          assertThat(span.name()).isEqualTo("process orders-ledger");
+          assertThat(span.tags())
+              .containsEntry("messaging.system", "gcp_pubsub")
+              .containsEntry("messaging.destination.name", TOPIC)
+              .containsEntry(
+                  "messaging.message.id", published().get(published().size() - 1).getMessageId());
+        });
     assertThat(provider.requests())
         .extracting(request -> request.headers().get("traceparent"))
         .containsExactly(spans.get(0).traceparent(), spans.get(1).traceparent());

@@ -106,10 +106,8 @@ class HoldTest extends TwinboxTest {
     JdbcClient client = JdbcClient.create(jdbc);
     String proxy = "localhost:1/shop";
 
-    assertThatThrownBy(
-            () ->
-                DatabaseAddress.requireNameBehindProxy(
-                    client, new RestoreProperties(true, "", proxy)))
+    assertThatThrownBy(() ->
+            DatabaseAddress.requireNameBehindProxy(client, new RestoreProperties(true, "", proxy)))
         .hasMessageContaining("behind a proxy");
     DatabaseAddress.requireNameBehindProxy(client, new RestoreProperties(true, "a", proxy));
     DatabaseAddress.requireNameBehindProxy(

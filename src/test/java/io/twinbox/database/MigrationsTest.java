@@ -27,10 +27,9 @@ class MigrationsTest extends TwinboxTest {
 
     List<CompletableFuture<ConfigurableApplicationContext>> starts =
         Stream.of("wait", "run", "only")
-            .map(
-                migrations ->
-                    CompletableFuture.supplyAsync(
-                        () -> start("dispatch", empty, "twinbox.migrations=" + migrations)))
+            .map(migrations ->
+                CompletableFuture.supplyAsync(
+                    () -> start("dispatch", empty, "twinbox.migrations=" + migrations)))
             .toList();
 
     List<ConfigurableApplicationContext> started =

@@ -64,11 +64,10 @@ class OwnSessionsTest extends TwinboxTest {
       // PgBouncer reuses the server session that was released last. So this commit goes to the
       // session in which the other connection has prepared its ROLLBACK.
       Throwable failure =
-          catchThrowable(
-              () -> {
-                on(committing).execute("INSERT INTO effect VALUES ('paid')");
-                committing.commit();
-              });
+          catchThrowable(() -> {
+            on(committing).execute("INSERT INTO effect VALUES ('paid')");
+            committing.commit();
+          });
 
       // Whether the commit succeeds depends on PgBouncer, which supports prepared statements only
       // from 1.21. The row must be saved if, and only if, commit() reported success.

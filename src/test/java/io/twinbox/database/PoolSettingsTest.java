@@ -26,15 +26,12 @@ class PoolSettingsTest {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class))
         .withBean(PoolSettings.class)
-        .withInitializer(
-            context ->
-                variables.applyTo(
-                    context.getEnvironment(), TestPropertyValues.Type.SYSTEM_ENVIRONMENT))
-        .run(
-            context ->
-                assertThat(context)
-                    .getBean(HikariDataSource.class)
-                    .returns(4000L, HikariDataSource::getConnectionTimeout)
-                    .returns("SELECT 1", HikariDataSource::getConnectionInitSql));
+        .withInitializer(context ->
+            variables.applyTo(context.getEnvironment(), TestPropertyValues.Type.SYSTEM_ENVIRONMENT))
+        .run(context ->
+            assertThat(context)
+                .getBean(HikariDataSource.class)
+                .returns(4000L, HikariDataSource::getConnectionTimeout)
+                .returns("SELECT 1", HikariDataSource::getConnectionInitSql));
   }
 }

@@ -56,12 +56,11 @@ class PoolerTest extends TwinboxTest {
       throws IOException {
     pooler = new PgBouncer(databaseUrl, "transaction");
 
-    assertThatThrownBy(
-            () ->
-                start(
-                    migrations.equals("only") ? "" : "consume",
-                    "spring.datasource.url=" + pooler.url(),
-                    "twinbox.migrations=" + migrations))
+    assertThatThrownBy(() ->
+            start(
+                migrations.equals("only") ? "" : "consume",
+                "spring.datasource.url=" + pooler.url(),
+                "twinbox.migrations=" + migrations))
         .hasRootCauseMessage(OwnSessions.PROBLEM);
     assertThat(log.getAll())
         .containsOnlyOnce(OwnSessions.PROBLEM)
@@ -201,12 +200,11 @@ class PoolerTest extends TwinboxTest {
     eventually()
         .pollInterval(Duration.ofMillis(100))
         .during(Duration.ofSeconds(2))
-        .until(
-            () -> {
-              send();
-              looks.add(0, progress());
-              return looks.get(0).equals(looks.get(1));
-            });
+        .until(() -> {
+          send();
+          looks.add(0, progress());
+          return looks.get(0).equals(looks.get(1));
+        });
   }
 
   private List<Long> progress() {

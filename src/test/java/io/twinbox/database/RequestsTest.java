@@ -99,14 +99,13 @@ class RequestsTest {
   void aRequestDuringARunWaitsForARunOfItsOwn() {
     List<Long> requests = new ArrayList<>(List.of(request()));
 
-    ticks.runIfRequested(
-        () -> {
-          requests.add(request());
-          poll();
-          jdbc.update("UPDATE twinbox_tick SET due_at = now()");
-          ticks.runIfDue(() -> ++runs > 0);
-          return Outcome.succeeded("");
-        });
+    ticks.runIfRequested(() -> {
+      requests.add(request());
+      poll();
+      jdbc.update("UPDATE twinbox_tick SET due_at = now()");
+      ticks.runIfDue(() -> ++runs > 0);
+      return Outcome.succeeded("");
+    });
 
     assertThat(runs).isZero();
     assertThat(requests).map(this::outcome).containsExactly("succeeded", "pending");
@@ -118,14 +117,13 @@ class RequestsTest {
   void aLongRunKeepsAWaitingRequestFromExpiring() throws Exception {
     jdbc.update("UPDATE twinbox_tick SET due_at = now()");
 
-    ticks.runIfDue(
-        () -> {
-          request();
-          pass("9 min");
-          invokeMethod(ticks, "renew", UUID.randomUUID());
-          pass("9 min");
-          return true;
-        });
+    ticks.runIfDue(() -> {
+      request();
+      pass("9 min");
+      invokeMethod(ticks, "renew", UUID.randomUUID());
+      pass("9 min");
+      return true;
+    });
     poll();
 
     assertThat(runs).isOne();
@@ -137,10 +135,9 @@ class RequestsTest {
     Map<String, Object> tick = jdbc.queryForMap("TABLE twinbox_tick");
     long request = request();
 
-    ticks.runIfRequested(
-        () -> {
-          throw new IllegalStateException("no such table");
-        });
+    ticks.runIfRequested(() -> {
+      throw new IllegalStateException("no such table");
+    });
     poll();
 
     assertThat(outcome(request)).isEqualTo("failed");
@@ -151,12 +148,10 @@ class RequestsTest {
   @Test
   void aKilledRunIsNotRepeatedAndDoesNotBlockTheSchedule() throws Exception {
     long request = request();
-    assertThatThrownBy(
-            () ->
-                ticks.runIfRequested(
-                    () -> {
-                      throw new InternalError("killed");
-                    }))
+    assertThatThrownBy(() ->
+            ticks.runIfRequested(() -> {
+              throw new InternalError("killed");
+            }))
         .hasMessage("killed");
 
     pass("61 s");
@@ -214,9 +209,9 @@ class RequestsTest {
   void aQueryThatNoServiceHasIsReportedAsNotChecked() {
     jdbc.execute(
         """
-      UPDATE twinbox_process SET jobs = '[{"job": "reconcile", "topic": "orders", "name": "ledger"}]';
-      SELECT twinbox_request_run('reconcile', 'orders', 'INC-7')
-      """);
+        UPDATE twinbox_process SET jobs = '[{"job": "reconcile", "topic": "orders", "name": "ledger"}]';
+        SELECT twinbox_request_run('reconcile', 'orders', 'INC-7')
+        """);
 
     assertThat(
             jdbc.queryForList(

@@ -61,11 +61,10 @@ class TicksTest {
   void missedScheduledRunsCauseOneCatchUpRunInOneProcess() throws Exception {
     AtomicBoolean otherRan = new AtomicBoolean(true);
     process(RARELY)
-        .runIfDue(
-            () -> {
-              otherRan.set(runs(RARELY));
-              return true;
-            });
+        .runIfDue(() -> {
+          otherRan.set(runs(RARELY));
+          return true;
+        });
 
     assertThat(otherRan).isFalse();
     assertThat(runs(RARELY)).isFalse();
@@ -137,17 +136,15 @@ class TicksTest {
   @Tag("slow")
   void aLongRunRenewsItsLease() throws Exception {
     process(RARELY)
-        .runIfDue(
-            () -> {
-              set("leased_until = now()");
-              await()
-                  .atMost(Patience.LIMIT)
-                  .until(
-                      () ->
-                          jdbc.queryForObject(
-                              "SELECT leased_until > now() FROM twinbox_tick", Boolean.class));
-              return true;
-            });
+        .runIfDue(() -> {
+          set("leased_until = now()");
+          await()
+              .atMost(Patience.LIMIT)
+              .until(() ->
+                  jdbc.queryForObject(
+                      "SELECT leased_until > now() FROM twinbox_tick", Boolean.class));
+          return true;
+        });
   }
 
   private void succeed(String ago) {
@@ -166,13 +163,11 @@ class TicksTest {
 
   private boolean failsAfter(String time) {
     set("leased_until = leased_until - interval '%s'".formatted(time));
-    return catchThrowable(
-            () ->
-                process(RARELY)
-                    .runIfDue(
-                        () -> {
-                          throw new InterruptedException();
-                        }))
+    return catchThrowable(() ->
+        process(RARELY)
+            .runIfDue(() -> {
+              throw new InterruptedException();
+            }))
         instanceof InterruptedException;
   }
 

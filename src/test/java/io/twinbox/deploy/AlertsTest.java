@@ -46,9 +46,9 @@ class AlertsTest extends TwinboxTest {
 
   private static String plainRules() throws IOException {
     return """
-        # Alerts for all topics, for rule_files in prometheus.yml (docs/runbook.md#alert-with-prometheus).
-        # Generated from rules.yaml by: %s
-        """
+    # Alerts for all topics, for rule_files in prometheus.yml (docs/runbook.md#alert-with-prometheus).
+    # Generated from rules.yaml by: %s
+    """
             .formatted(REGENERATE)
         + Files.readString(RULES).split("\nspec:\n", 2)[1].indent(-2);
   }
@@ -81,11 +81,10 @@ class AlertsTest extends TwinboxTest {
     String runbook = Files.readString(Path.of("docs/runbook.md"));
     assertThat(find(Pattern.compile("(?<=alert: )\\w+"), Files.readString(RULES)))
         .isNotEmpty()
-        .allSatisfy(
-            alert -> {
-              assertThat(tests).contains("\"" + alert + "\"");
-              assertThat(runbook).contains("### " + alert + "\n");
-            });
+        .allSatisfy(alert -> {
+          assertThat(tests).contains("\"" + alert + "\"");
+          assertThat(runbook).contains("### " + alert + "\n");
+        });
   }
 
   @Test

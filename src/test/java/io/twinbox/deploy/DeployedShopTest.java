@@ -60,11 +60,10 @@ class DeployedShopTest {
     String compare = Files.readString(SHOP.resolve("compare.sql"));
     await()
         .atMost(Duration.ofMinutes(3))
-        .untilAsserted(
-            () ->
-                assertThat(admin.queryForList(compare))
-                    .hasSize(8)
-                    .allSatisfy(row -> assertThat(row.get("consumer")).isEqualTo(row.get("shop"))));
+        .untilAsserted(() ->
+            assertThat(admin.queryForList(compare))
+                .hasSize(8)
+                .allSatisfy(row -> assertThat(row.get("consumer")).isEqualTo(row.get("shop"))));
     assertThat(provider.charges()).hasSize(192);
     assertThat(processes.values())
         .allSatisfy(process -> assertThat(process.output()).doesNotContain("denied", "ERROR"));
@@ -85,9 +84,8 @@ class DeployedShopTest {
     String effect = "SELECT id || ' ' || amount FROM warehouse_orders";
     await()
         .atMost(Patience.LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(admin.queryForList(effect, String.class)).containsExactly("A-1 12.50"));
+        .untilAsserted(() ->
+            assertThat(admin.queryForList(effect, String.class)).containsExactly("A-1 12.50"));
   }
 
   private JdbcTemplate deploy(Path deploy) throws IOException {

@@ -81,11 +81,10 @@ class EnvironmentsTest {
         .isEqualTo(production.pods().keySet())
         .contains("orders-produce", "orders-ledger-reconcile", "stock-purchasing-consume");
     assertThat(staging.pods().values())
-        .allSatisfy(
-            pod ->
-                assertThat(staging.environment(pod))
-                    .containsEntry("PAY_URL", "https://pay-staging.example.com")
-                    .containsEntry("SOURCE_DATASET", "shop_staging"));
+        .allSatisfy(pod ->
+            assertThat(staging.environment(pod))
+                .containsEntry("PAY_URL", "https://pay-staging.example.com")
+                .containsEntry("SOURCE_DATASET", "shop_staging"));
 
     edit("deploy-staging/main.tf", backend("staging"), "");
     Plan plan = Plan.of(project.resolve("deploy-staging"));

@@ -154,20 +154,18 @@ class ManifestsTest {
                 .map(e -> e.path("name").asText()),
             manifests("ConfigMap")
                 .filter(map -> map.at("/metadata/name").asText().contains("environment"))
-                .flatMap(
-                    map ->
-                        StreamSupport.stream(
-                            ((Iterable<String>) () -> map.path("data").fieldNames()).spliterator(),
-                            false)));
+                .flatMap(map ->
+                    StreamSupport.stream(
+                        ((Iterable<String>) () -> map.path("data").fieldNames()).spliterator(),
+                        false)));
     List<String> known =
         SETTINGS.stringPropertyNames().stream().map(ManifestsTest::variable).toList();
     assertThat(
-            variables.filter(
-                v ->
-                    !v.startsWith("SPRING_DATASOURCE_")
-                        && !v.equals("CLOUD_SQL_INSTANCE")
-                        && !v.equals("SERVICE_ACCOUNT")
-                        && !v.equals("JAVA_TOOL_OPTIONS")))
+            variables.filter(v ->
+                !v.startsWith("SPRING_DATASOURCE_")
+                    && !v.equals("CLOUD_SQL_INSTANCE")
+                    && !v.equals("SERVICE_ACCOUNT")
+                    && !v.equals("JAVA_TOOL_OPTIONS")))
         .contains("TWINBOX_ROUTES", "GOOGLE_CLOUD_PROJECT")
         .isSubsetOf(known);
   }
@@ -182,13 +180,12 @@ class ManifestsTest {
     int webServerStops = 30;
     assertThat(pods())
         .filteredOn(pod -> !pod.path("serviceAccountName").asText().endsWith("-recon"))
-        .allSatisfy(
-            pod -> {
-              assertThat(pod.at("/containers/0/ports/0/containerPort").asText())
-                  .isEqualTo(SETTINGS.getProperty("server.port"));
-              assertThat(pod.path("terminationGracePeriodSeconds").asInt())
-                  .isGreaterThan(camelStops + webServerStops);
-            });
+        .allSatisfy(pod -> {
+          assertThat(pod.at("/containers/0/ports/0/containerPort").asText())
+              .isEqualTo(SETTINGS.getProperty("server.port"));
+          assertThat(pod.path("terminationGracePeriodSeconds").asInt())
+              .isGreaterThan(camelStops + webServerStops);
+        });
   }
 
   @Test
@@ -202,11 +199,10 @@ class ManifestsTest {
     try (Stream<Path> files = Files.list(Path.of("topics/invoices"))) {
       assertThat(files.map(file -> file.getFileName().toString()))
           // An administrator runs the business-*.sql files.
-          .filteredOn(
-              name ->
-                  !name.startsWith("business-")
-                      && !name.matches(".*\\.(test\\.yaml|schema\\.json)")
-                      && !name.equals("kustomization.yaml"))
+          .filteredOn(name ->
+              !name.startsWith("business-")
+                  && !name.matches(".*\\.(test\\.yaml|schema\\.json)")
+                  && !name.equals("kustomization.yaml"))
           .allSatisfy(name -> assertThat(topic.has(name)).as(name).isTrue());
     }
   }

@@ -43,9 +43,8 @@ public record Plan(JsonNode plan) {
         .valueStream()
         .filter(resource -> resource.get("type").asText().equals(type))
         .map(resource -> resource.at("/change/after"))
-        .map(
-            values ->
-                String.join(" ", Stream.of(attributes).map(a -> values.get(a).asText()).toList()))
+        .map(values ->
+            String.join(" ", Stream.of(attributes).map(a -> values.get(a).asText()).toList()))
         .toList();
   }
 }

@@ -40,11 +40,10 @@ public record Rendered(List<JsonNode> manifests) {
   public Map<String, JsonNode> pods() {
     Map<String, JsonNode> pods = new LinkedHashMap<>();
     ofKind("Deployment|Job|CronJob")
-        .forEach(
-            workload ->
-                pods.put(
-                    workload.at("/metadata/name").asText(),
-                    workload.findValue("template").get("spec")));
+        .forEach(workload ->
+            pods.put(
+                workload.at("/metadata/name").asText(),
+                workload.findValue("template").get("spec")));
     return pods;
   }
 

@@ -35,7 +35,8 @@ class ShopManifestsTest {
             """
             orders-billing-consume orders-billing-maintain orders-dispatch orders-maintain \
             orders-warehouse-consume orders-warehouse-maintain stock-dispatch stock-maintain \
-            stock-purchasing-consume stock-purchasing-maintain orders-billing-reconcile orders-migrate""");
+            stock-purchasing-consume stock-purchasing-maintain orders-billing-reconcile orders-migrate\
+            """);
     assertThat(shop.ofKind("Deployment|PodMonitoring").map(m -> m.at("/spec/selector")))
         .doesNotHaveDuplicates();
     JsonNode billing = shop.pods().get("orders-billing-consume");
@@ -63,15 +64,13 @@ class ShopManifestsTest {
     assertThat(shop.get("ScaledObject", "orders-warehouse-consume").toString())
         .contains("subscription_id=\\\"orders-warehouse\\\"");
     assertThat(shop.ofKind("ScaledObject"))
-        .allSatisfy(
-            scaled -> {
-              JsonNode target =
-                  shop.get("Deployment", scaled.at("/spec/scaleTargetRef/name").asText());
-              assertThat(target.get("spec").has("replicas")).isFalse();
-              shop.get(
-                  "TriggerAuthentication",
-                  scaled.at("/spec/triggers/0/authenticationRef/name").asText());
-            });
+        .allSatisfy(scaled -> {
+          JsonNode target = shop.get("Deployment", scaled.at("/spec/scaleTargetRef/name").asText());
+          assertThat(target.get("spec").has("replicas")).isFalse();
+          shop.get(
+              "TriggerAuthentication",
+              scaled.at("/spec/triggers/0/authenticationRef/name").asText());
+        });
   }
 
   @Test
@@ -106,9 +105,8 @@ class ShopManifestsTest {
     }
     return Rendered.from(overlay)
         .ofKind("Deployment|ScaledObject|CronJob")
-        .filter(
-            m ->
-                m.toString().matches(".*(\"replicas\":0|paused-replicas\":\"0|\"suspend\":true).*"))
+        .filter(m ->
+            m.toString().matches(".*(\"replicas\":0|paused-replicas\":\"0|\"suspend\":true).*"))
         .map(ShopManifestsTest::kindAndName)
         .toList();
   }
@@ -190,10 +188,9 @@ class ShopManifestsTest {
   private static List<String> rightsOfAccounts(Plan plan) {
     List<String> rights = new ArrayList<>();
     Map.of("project", "project", "pubsub_topic", "topic", "pubsub_subscription", "subscription")
-        .forEach(
-            (type, target) ->
-                rights.addAll(
-                    plan.resources("google_" + type + "_iam_member", target, "role", "member")));
+        .forEach((type, target) ->
+            rights.addAll(
+                plan.resources("google_" + type + "_iam_member", target, "role", "member")));
     return rights.stream().filter(right -> right.contains("@my-project.iam")).toList();
   }
 }

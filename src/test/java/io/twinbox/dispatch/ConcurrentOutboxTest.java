@@ -52,11 +52,9 @@ class ConcurrentOutboxTest extends TwinboxTest {
     try (Connection retention = begin()) {
       execute(retention, "DELETE FROM pubsub_outbox");
       CompletableFuture<Long> republished =
-          CompletableFuture.supplyAsync(
-              () ->
-                  jdbc.queryForObject(
-                      "SELECT outbox_republish(array_agg(id), 'why') FROM pubsub_outbox",
-                      Long.class));
+          CompletableFuture.supplyAsync(() ->
+              jdbc.queryForObject(
+                  "SELECT outbox_republish(array_agg(id), 'why') FROM pubsub_outbox", Long.class));
       awaitBlockedSessions(1);
       retention.commit();
 

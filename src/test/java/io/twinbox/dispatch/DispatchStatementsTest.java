@@ -264,13 +264,11 @@ class DispatchStatementsTest extends OutboxTestBase {
     String sql =
         PARAMETER
             .matcher(read(file))
-            .replaceAll(
-                match -> {
-                  String value =
-                      parameters.getOrDefault(match.group(1), defaults.get(match.group(1)));
-                  arguments.add(value == null ? "NULL" : "'" + value + "'");
-                  return Matcher.quoteReplacement("$" + arguments.size());
-                });
+            .replaceAll(match -> {
+              String value = parameters.getOrDefault(match.group(1), defaults.get(match.group(1)));
+              arguments.add(value == null ? "NULL" : "'" + value + "'");
+              return Matcher.quoteReplacement("$" + arguments.size());
+            });
     dispatcher.execute("DEALLOCATE ALL");
     dispatcher.execute("PREPARE statement AS " + sql);
     return "EXECUTE statement"

@@ -88,13 +88,12 @@ class DispatchTest extends OutboxTestBase {
     jdbc.execute(insertSql(300, null) + insertSql(10, "a") + insertSql(10, "b"));
 
     eventually()
-        .until(
-            () -> {
-              // Skips the backoff.
-              jdbc.execute(
-                  "UPDATE pubsub_outbox_queue SET due_at = now() WHERE due_at > now() AND due_at < 'infinity'");
-              return count("pubsub_outbox_status WHERE state = 'dead'") == 2;
-            });
+        .until(() -> {
+          // Skips the backoff.
+          jdbc.execute(
+              "UPDATE pubsub_outbox_queue SET due_at = now() WHERE due_at > now() AND due_at < 'infinity'");
+          return count("pubsub_outbox_status WHERE state = 'dead'") == 2;
+        });
     eventually().until(() -> count("pubsub_outbox_done") == 299 + 4 + 10);
     assertThat(count("pubsub_outbox_queue WHERE attempts = 3 AND last_error <> ''")).isEqualTo(2);
     assertThat(count("pubsub_outbox_queue WHERE attempts = 0 AND ordering_key = 'a'")).isEqualTo(5);
@@ -225,10 +224,9 @@ class DispatchTest extends OutboxTestBase {
     put("x", "{}", key.isEmpty() ? null : key);
     eventually().until(() -> calls.calls() >= 1);
     CompletableFuture<Long> discarded =
-        CompletableFuture.supplyAsync(
-            () ->
-                jdbc.queryForObject(
-                    "SELECT outbox_discard(array_agg(id), 'test') FROM pubsub_outbox", Long.class));
+        CompletableFuture.supplyAsync(() ->
+            jdbc.queryForObject(
+                "SELECT outbox_discard(array_agg(id), 'test') FROM pubsub_outbox", Long.class));
     awaitBlockedSessions(1);
     calls.close();
 

@@ -116,10 +116,9 @@ abstract class OutboxTestBase extends TwinboxTest {
             outbox.computeIfAbsent(row.getString("ordering_key"), k -> new ArrayList<>()).add(id);
           }
         });
-    outbox.forEach(
-        (key, ids) ->
-            assertThat(published.stream().filter(new HashSet<>(ids)::contains))
-                .as(key)
-                .containsExactlyElementsOf(ids));
+    outbox.forEach((key, ids) ->
+        assertThat(published.stream().filter(new HashSet<>(ids)::contains))
+            .as(key)
+            .containsExactlyElementsOf(ids));
   }
 }

@@ -56,10 +56,9 @@ final class Checker {
           int own = provider.refusals(event) + events.handlerErrors(event);
           long interrupted = interruptions.stream().filter(sent -> sent > event.number()).count();
           assertThat(own + interrupted >= MAX_ATTEMPTS || provider.hasGivenUpOn(event))
-              .withFailMessage(
-                  () ->
-                      "%s is dead after %d failures of its own:%n%s"
-                          .formatted(event, own, attempts(event)))
+              .withFailMessage(() ->
+                  "%s is dead after %d failures of its own:%n%s"
+                      .formatted(event, own, attempts(event)))
               .isTrue();
         });
   }

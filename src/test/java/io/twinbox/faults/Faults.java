@@ -189,10 +189,9 @@ abstract class Faults extends TwinboxTest {
   private Fault handlerErrors(List<String> customers, Random chance) {
     Runnable poison =
         () ->
-            customers.forEach(
-                customer ->
-                    events.sendPoison(
-                        customer, 1 + chance.nextInt(Checker.MAX_ATTEMPTS), chance.nextBoolean()));
+            customers.forEach(customer ->
+                events.sendPoison(
+                    customer, 1 + chance.nextInt(Checker.MAX_ATTEMPTS), chance.nextBoolean()));
     poison.run();
     return new Fault("HANDLER_ERRORS for " + customers, false, NOTHING, NOTHING);
   }

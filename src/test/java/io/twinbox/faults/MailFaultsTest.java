@@ -63,11 +63,10 @@ class MailFaultsTest extends Faults {
         jdbc.queryForList(
             "SELECT count(*), min(left(error, 70)) AS error FROM twinbox_failure GROUP BY group_id"));
 
-    await(
-        () -> {
-          operator.settle();
-          return count("inbox_message");
-        });
+    await(() -> {
+      operator.settle();
+      return count("inbox_message");
+    });
     checker.checkEffects();
   }
 
@@ -107,10 +106,9 @@ class MailFaultsTest extends Faults {
   private void await(LongSupplier stored) {
     eventually()
         .pollInSameThread()
-        .until(
-            () -> {
-              operator.letTenMinutesPass();
-              return backlog() == 0 && stored.getAsLong() == 0;
-            });
+        .until(() -> {
+          operator.letTenMinutesPass();
+          return backlog() == 0 && stored.getAsLong() == 0;
+        });
   }
 }

@@ -171,12 +171,11 @@ class MixedFaultsTest extends Faults {
       eventually()
           .pollInterval(Duration.ofMillis(50))
           .pollInSameThread()
-          .until(
-              () -> {
-                active.forEach(fault -> fault.meanwhile().run());
-                checker.checkDeadLetters();
-                return condition.call();
-              });
+          .until(() -> {
+            active.forEach(fault -> fault.meanwhile().run());
+            checker.checkDeadLetters();
+            return condition.call();
+          });
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(
           "No progress while waiting for %s. In Pub/Sub: %d. Stored: %s"

@@ -135,11 +135,11 @@ class AddedStepsTest extends TwinboxTest {
       delimiter = '|',
       textBlock =
           """
-      PUBLISH | 5 | setHeader: {name: region, simple: '${properties:on.purpose}'}
-      PUBLISH | 5 | setHeaders: {headers: [{name: a, constant: b}, {name: purpose, simple: '${env:NO_SUCH_NAME}'}]}
-      PUBLISH | 5 | step: {id: group, steps: [setHeader: {name: purpose, simple: '${header.purpose}'}]}
-          APPLY   | 2 | to: sql:SELECT on_purpose()?noop=true
-      """)
+          PUBLISH | 5 | setHeader: {name: region, simple: '${properties:on.purpose}'}
+          PUBLISH | 5 | setHeaders: {headers: [{name: a, constant: b}, {name: purpose, simple: '${env:NO_SUCH_NAME}'}]}
+          PUBLISH | 5 | step: {id: group, steps: [setHeader: {name: purpose, simple: '${header.purpose}'}]}
+              APPLY   | 2 | to: sql:SELECT on_purpose()?noop=true
+          """)
   void aFailingStepWithAnEffectIsRefusedOrKeepsTheEventUntilTheCopyIsDeleted(
       EditableRoute route, int allowed, String step, CapturedOutput output) throws Exception {
     List<String> events = new ArrayList<>();
@@ -209,15 +209,16 @@ class AddedStepsTest extends TwinboxTest {
             + CopyEdits.step("apply-handle", copy)
                 .sibling(
                     """
-        choice:
-            when:
-              - simple: ${variable.kind} == 'paid'
-                steps:
-                  - log: %s
-                  - to: sql:INSERT INTO effect VALUES (:#kind)?noop=true
-            otherwise:
-              steps:
-                - to: micrometer:counter:shop.others?tags=kind=${variable.kind}"""
+                    choice:
+                        when:
+                          - simple: ${variable.kind} == 'paid'
+                            steps:
+                              - log: %s
+                              - to: sql:INSERT INTO effect VALUES (:#kind)?noop=true
+                        otherwise:
+                          steps:
+                            - to: micrometer:counter:shop.others?tags=kind=${variable.kind}\
+                    """
                         .formatted(FAILING)));
     MeterRegistry meters = start("dispatch,consume").getBean(MeterRegistry.class);
 
@@ -237,11 +238,10 @@ class AddedStepsTest extends TwinboxTest {
     Map<EditableRoute, String> copies = new HashMap<>();
     OrdinaryCases.in(file)
         .map(Named::getPayload)
-        .forEach(
-            edit ->
-                copies.put(
-                    edit.route(),
-                    edit.addTo(copies.getOrDefault(edit.route(), edit.route().newCopy()))));
+        .forEach(edit ->
+            copies.put(
+                edit.route(),
+                edit.addTo(copies.getOrDefault(edit.route(), edit.route().newCopy()))));
     for (EditableRoute route : EditableRoute.values()) {
       write(route, copies.get(route));
     }
@@ -250,7 +250,8 @@ class AddedStepsTest extends TwinboxTest {
         "query.sql",
         """
         SELECT id AS event_key, id AS payload, made AS watermark, '{"type": "paid", "tenant": "south"}' AS attributes
-        FROM (SELECT 'a' AS id, TIMESTAMP '2026-03-01' AS made) WHERE made >= @since AND made < @until""");
+        FROM (SELECT 'a' AS id, TIMESTAMP '2026-03-01' AS made) WHERE made >= @since AND made < @until\
+        """);
 
     try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
       start("produce", "bigquery.emulator.host=" + bigQuery.url(), "shop.region=eu");
@@ -301,7 +302,8 @@ class AddedStepsTest extends TwinboxTest {
             steps:
               - to: sql:INSERT INTO effect VALUES (coalesce(:#${optional(${exchangeProperty.kind})}, 'unseen'))?noop=true
               - setProperty: {name: kind, constant: of-handler}
-              - to: sql:SELECT CAST(CAST(:#${body} AS text) AS int)""");
+              - to: sql:SELECT CAST(CAST(:#${body} AS text) AS int)\
+        """);
     String copy =
         CopyEdits.before(
             "apply-handle", "setProperty: {name: kind, constant: own}", APPLY.newCopy());

@@ -67,13 +67,12 @@ class CamelDefaultsTest {
     folder.start();
     camel.start();
     return new TransactionTemplate(new JdbcTransactionManager(DATABASE))
-        .execute(
-            transaction -> {
-              transaction.setRollbackOnly();
-              return camel
-                  .createProducerTemplate()
-                  .request("direct:handle", exchange -> exchange.getMessage().setBody("YQ=="));
-            });
+        .execute(transaction -> {
+          transaction.setRollbackOnly();
+          return camel
+              .createProducerTemplate()
+              .request("direct:handle", exchange -> exchange.getMessage().setBody("YQ=="));
+        });
   }
 
   @Test

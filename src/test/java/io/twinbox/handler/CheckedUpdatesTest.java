@@ -188,7 +188,8 @@ class CheckedUpdatesTest {
             CREATE TABLE routed (id int);
             CREATE FUNCTION route() RETURNS trigger LANGUAGE plpgsql
             AS 'BEGIN INSERT INTO t VALUES (NEW.id); RETURN NULL; END';
-            CREATE TRIGGER route BEFORE INSERT ON routed FOR EACH ROW EXECUTE FUNCTION route()""");
+            CREATE TRIGGER route BEFORE INSERT ON routed FOR EACH ROW EXECUTE FUNCTION route()\
+            """);
 
     handlers.load(dir, "- to: sql:INSERT INTO routed VALUES (2)");
     assertThat(handlers.run("", Map.of()).getException()).hasMessageContaining("a trigger");

@@ -53,10 +53,8 @@ public final class CopyEdits {
    */
   static List<Position> positions(String copy) {
     return steps(copy).stream()
-        .flatMap(
-            step ->
-                Stream.of(
-                    new Position(step.start, step.indent), new Position(step.end(), step.indent)))
+        .flatMap(step ->
+            Stream.of(new Position(step.start, step.indent), new Position(step.end(), step.indent)))
         .distinct()
         .sorted(Comparator.comparing(Position::offset).reversed().thenComparing(Position::indent))
         .toList();

@@ -28,19 +28,18 @@ class HandlerGuardTest {
   @TestFactory
   Stream<DynamicTest> handlersThatCouldLoseOrRepeatMessagesAreRejected() throws IOException {
     return HandlerExamplesTest.examples("refused").stream()
-        .map(
-            file ->
-                DynamicTest.dynamicTest(
-                    file.getFileName().toString(),
-                    () -> {
-                      String text = Files.readString(file);
-                      assertThat(check(text))
-                          .isEqualTo(
-                              text.lines()
-                                  .takeWhile(line -> line.startsWith("# "))
-                                  .map(line -> line.substring(2))
-                                  .collect(Collectors.joining("\n")));
-                    }));
+        .map(file ->
+            DynamicTest.dynamicTest(
+                file.getFileName().toString(),
+                () -> {
+                  String text = Files.readString(file);
+                  assertThat(check(text))
+                      .isEqualTo(
+                          text.lines()
+                              .takeWhile(line -> line.startsWith("# "))
+                              .map(line -> line.substring(2))
+                              .collect(Collectors.joining("\n")));
+                }));
   }
 
   private String check(String handler) throws Exception {

@@ -41,11 +41,8 @@ class HandlerReloadTest extends TwinboxTest {
 
     // As if it had been edited again after its check.
     topicFile("handle.camel.yaml", "- from:\n    uri: direct:handel\n    steps:\n      - log: x");
-    assertThatThrownBy(
-            () ->
-                twinbox
-                    .getBean(RouteLoader.class)
-                    .loadConsumer(twinbox.getBean(CamelContext.class)))
+    assertThatThrownBy(() ->
+            twinbox.getBean(RouteLoader.class).loadConsumer(twinbox.getBean(CamelContext.class)))
         .hasMessageContaining("no route starts at direct:handle");
     publish("3", Map.of("outbox_id", "3"));
     eventually().untilAsserted(() -> assertThat(effects()).hasSize(3));

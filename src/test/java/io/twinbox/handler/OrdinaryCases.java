@@ -55,10 +55,9 @@ final class OrdinaryCases {
 
   static Stream<Named<Case>> in(String pattern) {
     return SqlResources.names("classpath:ordinary/" + pattern).stream()
-        .flatMap(
-            file ->
-                new Yaml()
-                    .<List<Map<String, Object>>>load(SqlResources.read("ordinary/" + file)).stream()
-                        .map(it -> Named.of(file + ": " + it.get("name"), new Case(it))));
+        .flatMap(file ->
+            new Yaml()
+                .<List<Map<String, Object>>>load(SqlResources.read("ordinary/" + file)).stream()
+                    .map(it -> Named.of(file + ": " + it.get("name"), new Case(it))));
   }
 }

@@ -82,58 +82,58 @@ class RouteCopyTest {
       quoteCharacter = '~',
       textBlock =
           """
-      produce-pages   | log: '${variable.pages.hasNext}'                       | is not available
-      publish-send    | log: '${body.clear()}'                                 | is not available
-      publish-send    | log: '${body[0].message}'                              | is not available
-      publish-send    | to: 'micrometer:counter:n?increment=${body.remove(0)}' | is not available
-      consume-attempt | setVariable: {name: a, simple: '${setHeader(a,b)}'}    | is not available
-      consume-attempt | log: "$init{ $response := 'a'; }init$ a"              | is not available
-      consume-attempt | log: '${uppercase(${exchange.setRouteStop(true)})}'    | is not available
-      consume-attempt | choice: {when: [{simple: '${bean:x}', steps: [log: a]}]} | is not available
-      consume-attempt | setVariable: {name: a, method: {ref: inbox}}           | `method` cannot be added
-      publish-send    | setVariable: {name: 'global:lastKey', constant: z}     | cannot have this name
-          publish-send    | setHeader: {name: region, header: type}                | not an event's attributes
-          publish-send    | setHeader: {name: region}                              | has no value
-          publish-send    | to: micrometer:timer:shop.send                         | would record nothing
-      consume-attempt | setHeader: {name: amount, constant: 1}                 | before the step `publish-send`
-      publish-settle  | setHeader: {name: region, constant: 1}                 | before the step `publish-send`
-      publish-send    | setHeader: {name: CAMELSqlQuery, constant: SELECT 1}   | cannot be the name
-      publish-send    | setHeader: {name: outbox_id, constant: 1}              | cannot be the name
-      apply-handle    | to: direct:handle                                      | this endpoint cannot be added
-      apply-handle    | to: micrometer:counter:twinbox.inbox.dead              | Twinbox does not use
-      apply-once      | to: sql:SELECT 1?noop=true                             | outside the step `apply-once`
-      apply-handle    | to: sql:SELECT 1                                       | `noop: true`
-      apply-handle    | to: sql:SELECT 1?noop=true&outputHeader=amount         | `noop: true`
-      apply-handle    | to: sql:DELETE FROM a RETURNING b                      | `noop: true`
-      consume-attempt | to: log:orders                                         | Write a `log` step
-      consume-attempt | to: log:orders?showBody=false&showAll=true             | Write a `log` step
-      consume-attempt | to: micrometer:counter:${header.type}                  | into a tag
-      consume-attempt | to: micrometer:counter:twinbox-inbox-dead              | Twinbox does not use
-      consume-attempt | log: '${env:PROVIDER_KEY}'                             | is a secret
-      consume-attempt | log: '${uppercase(${sys.db.password})}'                | is a secret
-      consume-attempt | log: '${env:SPRING_DATASOURCE_URL}'                    | is a secret
-      consume-attempt | to: 'log:orders?groupSize={{?unset}}'                  | Write a `log` step
-      consume-attempt | log: '${env.${header.name}}'                           | is not available
-      consume-attempt | log: '${messageHistory}'                               | is not available
-      consume-attempt | log: '${exchangeProperty.failedStep}'                  | is not available
-      consume-attempt | log: '${exchangeProperty.CamelToEndpoint}'             | is not available
-      consume-attempt | log: '${exception.cause.message}'                      | is not available
-      consume-attempt | log: '${header.a == 1 ? exchange.reset() : null}'      | is not available
-      consume-attempt | log: '${${header.function}}'                           | is not available
-      publish-send    | log: '${bodyAs(java.util.List).clear()}'               | is not available
-      publish-send    | log: '${convertTo(${body},java.util.List).clear()}'    | is not available
-      publish-send    | log: '${string:body.remove(0)}'                        | is not available
-      publish-send    | log: '${listRemove(0)}'                                | is not available
-      produce-pages   | log: '${variableAs(pages,java.util.List)}'             | is not available
-      produce-pages   | log: '${distinct(${variable.pages})}'                  | is not available
-      produce-pages   | log: '${variables}'                                    | is not available
-      produce-pages   | to: {uri: 'micrometer:counter:a', variableReceive: run} | cannot have this name
-      consume-attempt | setProperty: {name: CamelRouteStop, constant: true}    | cannot have this name
-      consume-attempt | setHeader: {name: CamelMetricsName, constant: a}       | before the step `publish-send`
-      consume-attempt | setHeaders: {headers: [{name: amount, constant: 1}]}   | before the step `publish-send`
-      consume-attempt | step: {id: group}                                      | without `steps`
-      apply-handle    | to: sql:COMMIT?noop=true                               | ends the message's transaction
-      """)
+          produce-pages   | log: '${variable.pages.hasNext}'                       | is not available
+          publish-send    | log: '${body.clear()}'                                 | is not available
+          publish-send    | log: '${body[0].message}'                              | is not available
+          publish-send    | to: 'micrometer:counter:n?increment=${body.remove(0)}' | is not available
+          consume-attempt | setVariable: {name: a, simple: '${setHeader(a,b)}'}    | is not available
+          consume-attempt | log: "$init{ $response := 'a'; }init$ a"              | is not available
+          consume-attempt | log: '${uppercase(${exchange.setRouteStop(true)})}'    | is not available
+          consume-attempt | choice: {when: [{simple: '${bean:x}', steps: [log: a]}]} | is not available
+          consume-attempt | setVariable: {name: a, method: {ref: inbox}}           | `method` cannot be added
+          publish-send    | setVariable: {name: 'global:lastKey', constant: z}     | cannot have this name
+              publish-send    | setHeader: {name: region, header: type}                | not an event's attributes
+              publish-send    | setHeader: {name: region}                              | has no value
+              publish-send    | to: micrometer:timer:shop.send                         | would record nothing
+          consume-attempt | setHeader: {name: amount, constant: 1}                 | before the step `publish-send`
+          publish-settle  | setHeader: {name: region, constant: 1}                 | before the step `publish-send`
+          publish-send    | setHeader: {name: CAMELSqlQuery, constant: SELECT 1}   | cannot be the name
+          publish-send    | setHeader: {name: outbox_id, constant: 1}              | cannot be the name
+          apply-handle    | to: direct:handle                                      | this endpoint cannot be added
+          apply-handle    | to: micrometer:counter:twinbox.inbox.dead              | Twinbox does not use
+          apply-once      | to: sql:SELECT 1?noop=true                             | outside the step `apply-once`
+          apply-handle    | to: sql:SELECT 1                                       | `noop: true`
+          apply-handle    | to: sql:SELECT 1?noop=true&outputHeader=amount         | `noop: true`
+          apply-handle    | to: sql:DELETE FROM a RETURNING b                      | `noop: true`
+          consume-attempt | to: log:orders                                         | Write a `log` step
+          consume-attempt | to: log:orders?showBody=false&showAll=true             | Write a `log` step
+          consume-attempt | to: micrometer:counter:${header.type}                  | into a tag
+          consume-attempt | to: micrometer:counter:twinbox-inbox-dead              | Twinbox does not use
+          consume-attempt | log: '${env:PROVIDER_KEY}'                             | is a secret
+          consume-attempt | log: '${uppercase(${sys.db.password})}'                | is a secret
+          consume-attempt | log: '${env:SPRING_DATASOURCE_URL}'                    | is a secret
+          consume-attempt | to: 'log:orders?groupSize={{?unset}}'                  | Write a `log` step
+          consume-attempt | log: '${env.${header.name}}'                           | is not available
+          consume-attempt | log: '${messageHistory}'                               | is not available
+          consume-attempt | log: '${exchangeProperty.failedStep}'                  | is not available
+          consume-attempt | log: '${exchangeProperty.CamelToEndpoint}'             | is not available
+          consume-attempt | log: '${exception.cause.message}'                      | is not available
+          consume-attempt | log: '${header.a == 1 ? exchange.reset() : null}'      | is not available
+          consume-attempt | log: '${${header.function}}'                           | is not available
+          publish-send    | log: '${bodyAs(java.util.List).clear()}'               | is not available
+          publish-send    | log: '${convertTo(${body},java.util.List).clear()}'    | is not available
+          publish-send    | log: '${string:body.remove(0)}'                        | is not available
+          publish-send    | log: '${listRemove(0)}'                                | is not available
+          produce-pages   | log: '${variableAs(pages,java.util.List)}'             | is not available
+          produce-pages   | log: '${distinct(${variable.pages})}'                  | is not available
+          produce-pages   | log: '${variables}'                                    | is not available
+          produce-pages   | to: {uri: 'micrometer:counter:a', variableReceive: run} | cannot have this name
+          consume-attempt | setProperty: {name: CamelRouteStop, constant: true}    | cannot have this name
+          consume-attempt | setHeader: {name: CamelMetricsName, constant: a}       | before the step `publish-send`
+          consume-attempt | setHeaders: {headers: [{name: amount, constant: 1}]}   | before the step `publish-send`
+          consume-attempt | step: {id: group}                                      | without `steps`
+          apply-handle    | to: sql:COMMIT?noop=true                               | ends the message's transaction
+          """)
   void anAddedStepThatCouldAffectOtherStepsIsRefusedWithItsLine(
       String before, String step, String problem) throws IOException {
     EditableRoute route = EditableRoute.named(before.split("-", 2)[0]).orElseThrow();
@@ -178,7 +178,8 @@ class RouteCopyTest {
         - unmarshal: {json: {}}
         - log: ${bean:a}
         - setVariable: {name: a, method: {ref: b}}
-        - to: sql:COMMIT?noop=true""";
+        - to: sql:COMMIT?noop=true\
+        """;
     String copy = CopyEdits.before("apply-handle", steps, EditableRoute.APPLY.newCopy());
     Files.writeString(
         EditableRoute.APPLY.fileIn(dir), copy.replace("removeOnFailure: false", "eager: false"));
@@ -204,18 +205,18 @@ class RouteCopyTest {
       quoteCharacter = '~',
       textBlock =
           """
-      publish-send    | setHeader: {name: a, simple: '${body[customer_id]}'} | in query.sql, or with outbox_put
-      publish-send    | setHeader: {name: a, simple: '${body[payload]}'}     | in query.sql, or with outbox_put
-      publish-read    | setHeader: {name: a, simple: '${body[customer_id]}'} | in query.sql, or with outbox_put
-      publish-send    | setHeader: {name: a, simple: '${variable.run[id]}'}  | always null
-      publish-read    | setHeader: {name: a, simple: '${body[event_key]}'}   | in query.sql, or with outbox_put
-      publish-send    | log: '${body[0][customer_id]}'                       | in query.sql, or with outbox_put
-      produce-pages   | log: '${body[total]}'                                | in query.sql, or with outbox_put
-      consume-attempt | log: '${body[total]}'                                | move the step into the handler
-      consume-attempt | log: '${body.size}'                                  | ${body.length}
-      apply-handle    | to: micrometer:summary:a?value=${body[total]}        | move the step into the handler
-      apply-handle    | to: sql:SELECT :#${body[total]}?noop=true            | move the step into the handler
-      """)
+          publish-send    | setHeader: {name: a, simple: '${body[customer_id]}'} | in query.sql, or with outbox_put
+          publish-send    | setHeader: {name: a, simple: '${body[payload]}'}     | in query.sql, or with outbox_put
+          publish-read    | setHeader: {name: a, simple: '${body[customer_id]}'} | in query.sql, or with outbox_put
+          publish-send    | setHeader: {name: a, simple: '${variable.run[id]}'}  | always null
+          publish-read    | setHeader: {name: a, simple: '${body[event_key]}'}   | in query.sql, or with outbox_put
+          publish-send    | log: '${body[0][customer_id]}'                       | in query.sql, or with outbox_put
+          produce-pages   | log: '${body[total]}'                                | in query.sql, or with outbox_put
+          consume-attempt | log: '${body[total]}'                                | move the step into the handler
+          consume-attempt | log: '${body.size}'                                  | ${body.length}
+          apply-handle    | to: micrometer:summary:a?value=${body[total]}        | move the step into the handler
+          apply-handle    | to: sql:SELECT :#${body[total]}?noop=true            | move the step into the handler
+          """)
   void aStepThatCanNeverWorkIsRefusedUnlessItOnlyObserves(String before, String step, String advice)
       throws IOException {
     EditableRoute route = EditableRoute.named(before.split("-", 2)[0]).orElseThrow();
@@ -294,13 +295,12 @@ class RouteCopyTest {
             "attempt",
             EditableRoute.APPLY,
             "transaction once handle")
-        .forEach(
-            (route, ids) ->
-                assertThat(route.newCopy())
-                    .containsSubsequence(
-                        Stream.of(ids.split(" "))
-                            .map(id -> "id: %s-%s\n".formatted(route.id, id))
-                            .toList()));
+        .forEach((route, ids) ->
+            assertThat(route.newCopy())
+                .containsSubsequence(
+                    Stream.of(ids.split(" "))
+                        .map(id -> "id: %s-%s\n".formatted(route.id, id))
+                        .toList()));
   }
 
   @Test

@@ -24,9 +24,8 @@ class SeriesLimitTest {
     }
 
     assertThat(exported.get("shop.orders").counters())
-        .extracting(
-            it ->
-                it.getId().getTag("customer") + "," + it.getId().getTag("type") + "=" + it.count())
+        .extracting(it ->
+            it.getId().getTag("customer") + "," + it.getId().getTag("type") + "=" + it.count())
         .containsExactlyInAnyOrder("too many,0=2000.0", "too many,1=2000.0");
     assertThat(exported.get("shop.vip").tag("customer", "mia").counter().count()).isOne();
   }

@@ -36,7 +36,8 @@ class SkippedWorkTest {
   private static final String FEES = "io.twinbox.handler.SkippedWorkTest$Fees";
   private static final String PAYLOAD =
       """
-      {"amount": {"cents": 5}, "none": null, "lines": [{"sku": 1}], "gaps": [1, null], "empty": []}""";
+      {"amount": {"cents": 5}, "none": null, "lines": [{"sku": 1}], "gaps": [1, null], "empty": []}\
+      """;
 
   @TempDir Path dir;
 
@@ -61,7 +62,8 @@ class SkippedWorkTest {
             """
             CREATE PROCEDURE book(int) LANGUAGE sql AS '';
             CREATE TABLE customer (id int PRIMARY KEY, vat int);
-            INSERT INTO customer VALUES (1, NULL)""");
+            INSERT INTO customer VALUES (1, NULL)\
+            """);
   }
 
   /** Returns the handler's error, or else "applied". */

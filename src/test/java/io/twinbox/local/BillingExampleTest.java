@@ -131,11 +131,9 @@ class BillingExampleTest {
     jdbc.update("UPDATE invoice SET paid_at = now() WHERE customer_id <> 'C-3'");
     assertThat(jdbc.update("UPDATE pubsub_outbox_scheduled SET due_at = now()")).isEqualTo(6);
     Patience.eventually()
-        .until(
-            () ->
-                jdbc.queryForList("SELECT FROM transactional_inbox WHERE consumer = 'dunning'")
-                        .size()
-                    == 6);
+        .until(() ->
+            jdbc.queryForList("SELECT FROM transactional_inbox WHERE consumer = 'dunning'").size()
+                == 6);
     assertThat(new UrlResource(link).getContentAsString(UTF_8))
         .containsOnlyOnce("<h2>Reminder")
         .contains("Reminder for invoice C-3/2026-01/20260201");

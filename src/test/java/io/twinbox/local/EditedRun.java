@@ -58,11 +58,10 @@ final class EditedRun implements AutoCloseable {
   void saveQuickly(String name, String text) throws IOException {
     write(name, text);
     Patience.eventually()
-        .untilAsserted(
-            () -> {
-              run.follow(edits);
-              assertThat(output()).contains("BigQuery now has");
-            });
+        .untilAsserted(() -> {
+          run.follow(edits);
+          assertThat(output()).contains("BigQuery now has");
+        });
   }
 
   private void write(String name, String text) throws IOException {
@@ -75,12 +74,11 @@ final class EditedRun implements AutoCloseable {
   void awaitAtRest(String awaited) {
     Patience.whileAProcessStarts()
         .pollInterval(Duration.ofMillis(200))
-        .untilAsserted(
-            () -> {
-              run.follow(edits);
-              assertThat(run.update()).as("%s", output).isTrue();
-              assertThat(output()).contains(awaited);
-            });
+        .untilAsserted(() -> {
+          run.follow(edits);
+          assertThat(run.update()).as("%s", output).isTrue();
+          assertThat(output()).contains(awaited);
+        });
   }
 
   int twinbox(String... arguments) {

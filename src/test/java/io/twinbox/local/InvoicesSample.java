@@ -77,11 +77,12 @@ public final class InvoicesSample {
     }
     LocalDate issued = LocalDate.ofInstant(updated, ZoneOffset.UTC);
     return """
-        {"invoice_id": "INV-%1$d", "event_id": "INV-%1$d/%2$s", "event_type": "%2$s", \
-        "customer_id": "C-%3$d", "customer_name": %4$s, "currency": "EUR", "total": %5$s, "tax": %6$s, \
-        "issued_on": "%7$s", "due_on": "%8$s", "note": %9$s, "line_items": [{"sku": "SKU-1", \
-        "description": "Schraube M4 × 20 mm", "quantity": %10$d, "unit_price": %11$s, "amount": %12$s}], \
-        "updated_at": "%13$s"}"""
+    {"invoice_id": "INV-%1$d", "event_id": "INV-%1$d/%2$s", "event_type": "%2$s", \
+    "customer_id": "C-%3$d", "customer_name": %4$s, "currency": "EUR", "total": %5$s, "tax": %6$s, \
+    "issued_on": "%7$s", "due_on": "%8$s", "note": %9$s, "line_items": [{"sku": "SKU-1", \
+    "description": "Schraube M4 × 20 mm", "quantity": %10$d, "unit_price": %11$s, "amount": %12$s}], \
+    "updated_at": "%13$s"}\
+    """
         .formatted(
             invoice + 1,
             event,

@@ -98,13 +98,13 @@ class LocalTracingTest {
     assertThat(run.start(true)).isTrue();
     run.backends()
         .provider
-        .answerWith(
-            request ->
-                new LocalProvider.Answer(
-                    200,
-                    """
-                    {"access_token": "private-token", "id": 7, "private_key": "private-pem",
-                     "client_assertion": "private-claim", "event_key": "E-1"}"""));
+        .answerWith(request ->
+            new LocalProvider.Answer(
+                200,
+                """
+                {"access_token": "private-token", "id": 7, "private_key": "private-pem",
+                 "client_assertion": "private-claim", "event_key": "E-1"}\
+                """));
   }
 
   @AfterEach
@@ -153,11 +153,10 @@ class LocalTracingTest {
         .doesNotContainPattern("private(?!_key)");
     assertThat(run.backends().provider.requests())
         .singleElement()
-        .satisfies(
-            request -> {
-              assertThat(request.body()).isEqualTo(ORDER);
-              assertThat(request.headers()).containsValues(KEY, "private-row");
-            });
+        .satisfies(request -> {
+          assertThat(request.body()).isEqualTo(ORDER);
+          assertThat(request.headers()).containsValues(KEY, "private-row");
+        });
   }
 
   @Test
@@ -195,10 +194,9 @@ class LocalTracingTest {
   private void order() {
     run.backends().jdbc.queryForList("SELECT outbox_put('orders', ?)", ORDER);
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(run.backends().jdbc.queryForList("TABLE billed", String.class))
-                    .containsExactly(ORDER));
+        .untilAsserted(() ->
+            assertThat(run.backends().jdbc.queryForList("TABLE billed", String.class))
+                .containsExactly(ORDER));
   }
 
   private JsonNode exec(JsonNode bean, String operation, Object... arguments) throws IOException {

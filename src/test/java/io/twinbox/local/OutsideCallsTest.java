@@ -35,7 +35,8 @@ class OutsideCallsTest {
         """
         to: 'https://pay.invalid/a?oauth2ClientId=a&oauth2ClientSecret=b&oauth2TokenEndpoint=https://login.invalid/token',
          to: 'http://localhost:1/b?proxyHost=proxy.invalid&proxyPort=3128',
-         setHeader: {name: CamelHttpUri, constant: 'http://192.0.2.1/c'}, to: '{{provider.url}}'""");
+         setHeader: {name: CamelHttpUri, constant: 'http://192.0.2.1/c'}, to: '{{provider.url}}'\
+        """);
     consumer("allowed", "to: 'https://allowed.invalid'");
 
     consumer(
@@ -59,15 +60,14 @@ class OutsideCallsTest {
             .start();
     try {
       Patience.eventually()
-          .untilAsserted(
-              () ->
-                  assertThat(log)
-                      .content()
-                      .contains(
-                          "new got {\"id\": \"charge-1\"}",
-                          "unknown host allowed.invalid",
-                          "The UPDATE changed no row",
-                          "its body is missing or null"));
+          .untilAsserted(() ->
+              assertThat(log)
+                  .content()
+                  .contains(
+                      "new got {\"id\": \"charge-1\"}",
+                      "unknown host allowed.invalid",
+                      "The UPDATE changed no row",
+                      "its body is missing or null"));
     } finally {
       run.destroy();
       run.waitFor();

@@ -66,11 +66,10 @@ class ShopTest {
               "Dead letters of warehouse: 1.",
               "Events for the topic 'ordres', which no folder of this run has: 1");
       assertThat(run.backends().provider.requests())
-          .allSatisfy(
-              request ->
-                  assertThat(LocalStripe.form(request))
-                      .containsEntry("metadata[idempotency_key]", request.key())
-                      .containsKey("metadata[order_id]"));
+          .allSatisfy(request ->
+              assertThat(LocalStripe.form(request))
+                  .containsEntry("metadata[idempotency_key]", request.key())
+                  .containsKey("metadata[order_id]"));
       assertThat(reconcile(run)).contains("Balanced: charges, 200 groups");
 
       assertThatOnlyWhatHasSucceededCounts(run);
@@ -105,11 +104,9 @@ class ShopTest {
         """;
     await()
         .atMost(Patience.LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(jdbc.queryForList(statuses, String.class))
-                    .containsExactlyInAnyOrder(
-                        "processing", "succeeded pending", "succeeded failed"));
+        .untilAsserted(() ->
+            assertThat(jdbc.queryForList(statuses, String.class))
+                .containsExactlyInAnyOrder("processing", "succeeded pending", "succeeded failed"));
 
     assertThat(jdbc.queryForList(Files.readString(SHOP.resolve("compare.sql"))).subList(0, 2))
         .extracting(row -> row.get("consumer").toString())

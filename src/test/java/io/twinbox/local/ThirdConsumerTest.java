@@ -86,10 +86,9 @@ class ThirdConsumerTest {
       await()
           .atMost(LONG)
           .pollInterval(Duration.ofSeconds(1))
-          .until(
-              () ->
-                  third.queryForObject(applied, Long.class, "third") == emitted
-                      && shop.queryForObject(applied, Long.class, "warehouse") == emitted);
+          .until(() ->
+              third.queryForObject(applied, Long.class, "third") == emitted
+                  && shop.queryForObject(applied, Long.class, "warehouse") == emitted);
       System.out.printf("%,d events, %,d of them meanwhile%n", emitted, 2 * later.get());
     }
 

@@ -65,10 +65,9 @@ class BodiesInJmxTest {
       services.provider.hold();
       services.jdbc.queryForList("SELECT outbox_put('orders', ?)", BODY);
       eventually()
-          .until(
-              () ->
-                  services.count("transactional_inbox_dead_letter") > 0
-                      && !services.provider.requests().isEmpty());
+          .until(() ->
+              services.count("transactional_inbox_dead_letter") > 0
+                  && !services.provider.requests().isEmpty());
 
       // The tracers are not listed, so Hawtio offers no tab. They are still there, and record.
       assertThat(search("org.apache.camel:type=tracer,*")).isEmpty();

@@ -459,10 +459,9 @@ class ConsoleInBrowserTest extends TwinboxTest {
 
   private void see(String... texts) {
     patiently()
-        .untilAsserted(
-            () ->
-                assertThat((String) browser.executeScript("return document.body.textContent"))
-                    .contains(texts));
+        .untilAsserted(() ->
+            assertThat((String) browser.executeScript("return document.body.textContent"))
+                .contains(texts));
   }
 
   private ConditionFactory patiently() {

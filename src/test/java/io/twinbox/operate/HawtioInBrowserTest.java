@@ -85,10 +85,9 @@ class HawtioInBrowserTest extends DeployedTest {
 
     eventually()
         .ignoreExceptions()
-        .until(
-            () ->
-                browser.findElements(By.cssSelector(".camel-node-content .number")).stream()
-                    .anyMatch(number -> Integer.parseInt(number.getText()) >= 20));
+        .until(() ->
+            browser.findElements(By.cssSelector(".camel-node-content .number")).stream()
+                .anyMatch(number -> Integer.parseInt(number.getText()) >= 20));
     screenshot("hawtio");
   }
 

@@ -161,11 +161,10 @@ class LimitsTest extends DeployedTest {
             .build();
 
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(HTTP.send(scrape, HttpResponse.BodyHandlers.ofString()).body())
-                    .containsPattern("twinbox_metrics_up\\{file=\"wide\".* 0.0")
-                    .doesNotContain("twinbox_wide_one"));
+        .untilAsserted(() ->
+            assertThat(HTTP.send(scrape, HttpResponse.BodyHandlers.ofString()).body())
+                .containsPattern("twinbox_metrics_up\\{file=\"wide\".* 0.0")
+                .doesNotContain("twinbox_wide_one"));
   }
 
   @Test

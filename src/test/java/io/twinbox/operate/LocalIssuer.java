@@ -82,9 +82,9 @@ final class LocalIssuer implements AutoCloseable {
 
   private String configuration() {
     return """
-        {"issuer": "URL", "authorization_endpoint": "URL/authorize", "token_endpoint": "URL/token",
-         "jwks_uri": "URL/keys", "subject_types_supported": ["public"]}
-        """
+    {"issuer": "URL", "authorization_endpoint": "URL/authorize", "token_endpoint": "URL/token",
+     "jwks_uri": "URL/keys", "subject_types_supported": ["public"]}
+    """
         .replace("URL", url());
   }
 

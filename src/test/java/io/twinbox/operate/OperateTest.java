@@ -59,7 +59,8 @@ class OperateTest extends DeployedTest {
           "orders",
           List.of(
               """
-              {"event_key": "1", "payload": "a row", "updated_at": "2026-03-01T10:00:00Z"}"""));
+              {"event_key": "1", "payload": "a row", "updated_at": "2026-03-01T10:00:00Z"}\
+              """));
       ConfigurableApplicationContext produce =
           startAs("produce", "bigquery.emulator.host=" + bigQuery.url());
       assertThat(SpringApplication.exit(produce)).isZero();
@@ -224,22 +225,21 @@ class OperateTest extends DeployedTest {
   @Test
   void aFailingMetricDoesNotAffectOthers() {
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(get("/actuator/prometheus", login()).body().lines())
-                    .contains(
-                        "twinbox_metrics_up{file=\"broken\",topic=\"orders\"} 0.0",
-                        "twinbox_metrics_up{file=\"inbox\",topic=\"orders\"} 1.0",
-                        "twinbox_metrics_up{file=\"outbox\",topic=\"orders\"} 1.0",
-                        "twinbox_metrics_up{file=\"produce\",topic=\"orders\"} 1.0",
-                        "twinbox_metrics_up{file=\"reconcile\",topic=\"orders\"} 1.0",
-                        "twinbox_metrics_up{file=\"retention\",topic=\"orders\"} 1.0",
-                        "twinbox_metrics_up{file=\"server\",topic=\"orders\"} 1.0",
-                        "twinbox_metrics_up{file=\"tables\",topic=\"orders\"} 1.0",
-                        "twinbox_metrics_up{file=\"throughput\",topic=\"orders\"} 1.0")
-                    .anyMatch(line -> line.startsWith("twinbox_effects_number{topic=\"orders\"}"))
-                    .filteredOn(line -> line.startsWith("twinbox_"))
-                    .allMatch(line -> line.contains("topic=\"")));
+        .untilAsserted(() ->
+            assertThat(get("/actuator/prometheus", login()).body().lines())
+                .contains(
+                    "twinbox_metrics_up{file=\"broken\",topic=\"orders\"} 0.0",
+                    "twinbox_metrics_up{file=\"inbox\",topic=\"orders\"} 1.0",
+                    "twinbox_metrics_up{file=\"outbox\",topic=\"orders\"} 1.0",
+                    "twinbox_metrics_up{file=\"produce\",topic=\"orders\"} 1.0",
+                    "twinbox_metrics_up{file=\"reconcile\",topic=\"orders\"} 1.0",
+                    "twinbox_metrics_up{file=\"retention\",topic=\"orders\"} 1.0",
+                    "twinbox_metrics_up{file=\"server\",topic=\"orders\"} 1.0",
+                    "twinbox_metrics_up{file=\"tables\",topic=\"orders\"} 1.0",
+                    "twinbox_metrics_up{file=\"throughput\",topic=\"orders\"} 1.0")
+                .anyMatch(line -> line.startsWith("twinbox_effects_number{topic=\"orders\"}"))
+                .filteredOn(line -> line.startsWith("twinbox_"))
+                .allMatch(line -> line.contains("topic=\"")));
   }
 
   @Test

@@ -109,14 +109,13 @@ class PayloadFidelityTest extends ProduceFixture {
   void everyTypeArrivesExactlyInAnyTimeZone() {
     query(
         ENCODINGS.keySet().stream()
-            .map(
-                expression ->
-                    """
-                    SELECT r\"""%s\""" AS event_key, TO_JSON_STRING(STRUCT(%s AS v)) AS payload,
-                      TIMESTAMP '2026-03-29 02:30:00.123456+00' AS watermark
-                    FROM (SELECT 1) WHERE @since < @until
-                    """
-                        .formatted(expression, expression))
+            .map(expression ->
+                """
+                SELECT r\"""%s\""" AS event_key, TO_JSON_STRING(STRUCT(%s AS v)) AS payload,
+                  TIMESTAMP '2026-03-29 02:30:00.123456+00' AS watermark
+                FROM (SELECT 1) WHERE @since < @until
+                """
+                    .formatted(expression, expression))
             .collect(Collectors.joining("UNION ALL\n")));
     TimeZone before = TimeZone.getDefault();
     TimeZone.setDefault(TimeZone.getTimeZone("Pacific/Chatham"));

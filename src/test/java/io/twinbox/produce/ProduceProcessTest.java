@@ -47,10 +47,9 @@ class ProduceProcessTest {
         "shop",
         "orders",
         IntStream.range(from, until)
-            .mapToObj(
-                i ->
-                    "{\"event_key\": \"%d\", \"payload\": \"%d %s\", \"updated_at\": \"%s\"}"
-                        .formatted(i, i, payload, start.plusMillis(i)))
+            .mapToObj(i ->
+                "{\"event_key\": \"%d\", \"payload\": \"%d %s\", \"updated_at\": \"%s\"}"
+                    .formatted(i, i, payload, start.plusMillis(i)))
             .toList());
   }
 

@@ -66,7 +66,8 @@ class ProduceTest extends ProduceFixture {
     row("good", "1", "2026-03-01T10:00:00Z");
     json(
         """
-        {"payload": "no key", "updated_at": "2026-03-01T10:00:01Z"}""");
+        {"payload": "no key", "updated_at": "2026-03-01T10:00:01Z"}\
+        """);
     row(" ", "blank key", "2026-03-01T10:00:02Z");
     row("nul \\u0000 key", "NUL in the key", "2026-03-01T10:00:03Z");
     attributes("long", "{\\\"a\\\": \\\"" + "x".repeat(1025) + "\\\"}");
@@ -76,7 +77,8 @@ class ProduceTest extends ProduceFixture {
     attributes("broken", "{");
     json(
         """
-        {"event_key": "no payload", "updated_at": "2026-03-01T10:00:05Z"}""");
+        {"event_key": "no payload", "updated_at": "2026-03-01T10:00:05Z"}\
+        """);
     attributes("pair", "{\\\"a\\\": \\\"\\\\ud83d\\\\ude00\\\"}");
     row("nul in the payload", "nul \\u0000", "2026-03-01T10:00:06Z");
     run();
@@ -414,12 +416,11 @@ class ProduceTest extends ProduceFixture {
     // BigQuery only attempts to stop a job at its timeout, and this one keeps running.
     bigQuery
         .faults()
-        .editResponses(
-            response ->
-                ((ObjectNode) response)
-                    .put("jobComplete", false)
-                    .putObject("status")
-                    .put("state", "RUNNING"));
+        .editResponses(response ->
+            ((ObjectNode) response)
+                .put("jobComplete", false)
+                .putObject("status")
+                .put("state", "RUNNING"));
     long before = bigQuery.faults().calls(Call.CANCEL_JOB);
 
     assertTimeoutPreemptively(

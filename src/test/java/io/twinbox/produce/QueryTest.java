@@ -209,7 +209,8 @@ class QueryTest extends ProduceFixture {
         "names",
         List.of(
             """
-            {"Order Id": "O-1", "select": "x", "größe": 3, "Updated Timestamp": "2026-03-01T10:00:00Z"}"""));
+            {"Order Id": "O-1", "select": "x", "größe": 3, "Updated Timestamp": "2026-03-01T10:00:00Z"}\
+            """));
     query(
         """
         SELECT `Order Id` AS event_key, TO_JSON_STRING(t) AS payload, `Updated Timestamp` AS watermark

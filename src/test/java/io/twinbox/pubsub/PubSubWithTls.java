@@ -72,14 +72,13 @@ final class PubSubWithTls implements ServerInterceptor {
                 SslContextBuilder.forServer(key, (X509Certificate) store.getCertificate("a")))
             .build();
     server =
-        LocalPubSub.start(
-            options ->
-                options
-                    .sslContext(tls)
-                    .intercept(this)
-                    // These are gRPC's default limits, which are stricter than the stand-in's.
-                    .permitKeepAliveTime(5, TimeUnit.MINUTES)
-                    .permitKeepAliveWithoutCalls(false));
+        LocalPubSub.start(options ->
+            options
+                .sslContext(tls)
+                .intercept(this)
+                // These are gRPC's default limits, which are stricter than the stand-in's.
+                .permitKeepAliveTime(5, TimeUnit.MINUTES)
+                .permitKeepAliveWithoutCalls(false));
     startIssuer(SslBundle.of(SslStoreBundle.of(store, PASSWORD, store), SslBundleKey.of(PASSWORD)));
   }
 

@@ -14,16 +14,14 @@ record LoyaltySubscriber(JdbcTemplate jdbc, TransactionTemplate transaction)
   @Override
   public void receiveMessage(PubsubMessage message, AckReplyConsumer reply) {
     UUID eventId = UUID.fromString(message.getAttributesOrThrow("outbox_id"));
-    transaction.executeWithoutResult(
-        status -> {
-          int inserted =
-              jdbc.update(
-                  "INSERT INTO applied_event VALUES ('loyalty', ?) ON CONFLICT DO NOTHING",
-                  eventId);
-          if (inserted == 1) {
-            addPoints(message.getData().toStringUtf8());
-          }
-        });
+    transaction.executeWithoutResult(status -> {
+      int inserted =
+          jdbc.update(
+              "INSERT INTO applied_event VALUES ('loyalty', ?) ON CONFLICT DO NOTHING", eventId);
+      if (inserted == 1) {
+        addPoints(message.getData().toStringUtf8());
+      }
+    });
     // After an exception, this line is not reached, and Pub/Sub delivers the message again.
     reply.ack();
   }

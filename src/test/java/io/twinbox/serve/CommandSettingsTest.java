@@ -58,19 +58,19 @@ class CommandSettingsTest {
       delimiter = '|',
       textBlock =
           """
-      deploy         | DATASET=live                          | ''                          | produce  | true
-      deploy         | DATASET=live                          | ''                          | reconcile | true
-      deploy         | BILLING_DATASET=live                  | ''                          | backfill | true
-      deploy         | INVOICES_TWINBOX_PRODUCE_LOOKBACK=30d | ''                          | produce  | true
-      deploy         | INVOICES_TWINBOX_PRODUCE_LOOKBACK=30d | ''                          | backfill | false
-      deploy         | DATASET=live                          | DATASET=live                | produce  | false
-      deploy         | INVOICES_TWINBOX_PRODUCE_MAX_WAIT=3d  | ''                          | reconcile | true
-      deploy         | TWINBOX_PRODUCE_MAX_EVENTS=1          | ''                          | backfill | true
-      deploy         | DATASET=dev                           | ''                          | produce  | false
-      deploy         | MAIL_PROVIDER_URL=x                   | ''                          | produce  | false
-      deploy-staging | DATASET=trial                         | GOOGLE_CLOUD_PROJECT=other  | produce  | false
-      deploy-staging | DATASET=trial                         | GOOGLE_CLOUD_PROJECT=theirs | produce  | true
-      """)
+          deploy         | DATASET=live                          | ''                          | produce  | true
+          deploy         | DATASET=live                          | ''                          | reconcile | true
+          deploy         | BILLING_DATASET=live                  | ''                          | backfill | true
+          deploy         | INVOICES_TWINBOX_PRODUCE_LOOKBACK=30d | ''                          | produce  | true
+          deploy         | INVOICES_TWINBOX_PRODUCE_LOOKBACK=30d | ''                          | backfill | false
+          deploy         | DATASET=live                          | DATASET=live                | produce  | false
+          deploy         | INVOICES_TWINBOX_PRODUCE_MAX_WAIT=3d  | ''                          | reconcile | true
+          deploy         | TWINBOX_PRODUCE_MAX_EVENTS=1          | ''                          | backfill | true
+          deploy         | DATASET=dev                           | ''                          | produce  | false
+          deploy         | MAIL_PROVIDER_URL=x                   | ''                          | produce  | false
+          deploy-staging | DATASET=trial                         | GOOGLE_CLOUD_PROJECT=other  | produce  | false
+          deploy-staging | DATASET=trial                         | GOOGLE_CLOUD_PROJECT=theirs | produce  | true
+          """)
   void aRunIsRefusedWithoutADeployedVariableThatAffectsIt(
       String environment, String deployed, String exported, String command, boolean isRefused)
       throws IOException {
@@ -97,15 +97,15 @@ class CommandSettingsTest {
       delimiter = '|',
       textBlock =
           """
-      deploy         | literals: [DATASET=live]                               | ''           | true
-      deploy         | envs: [more.env]                                       | ''           | true
-      deploy         | literals: [DATASET=live]                               | DATASET=live | false
-      deploy         | literals: [DATASET=dev]                                | ''           | false
-      deploy         | literals: ["DATASET=${DATASET}"]                       | ''           | true
-      deploy         | literals: [malformed                                   | ''           | false
-      deploy-staging | literals: [GOOGLE_CLOUD_PROJECT=theirs, DATASET=trial] | ''           | false
-      deploy-staging | literals: [GOOGLE_CLOUD_PROJECT=theirs, DATASET=trial] | GOOGLE_CLOUD_PROJECT=theirs | true
-      """)
+          deploy         | literals: [DATASET=live]                               | ''           | true
+          deploy         | envs: [more.env]                                       | ''           | true
+          deploy         | literals: [DATASET=live]                               | DATASET=live | false
+          deploy         | literals: [DATASET=dev]                                | ''           | false
+          deploy         | literals: ["DATASET=${DATASET}"]                       | ''           | true
+          deploy         | literals: [malformed                                   | ''           | false
+          deploy-staging | literals: [GOOGLE_CLOUD_PROJECT=theirs, DATASET=trial] | ''           | false
+          deploy-staging | literals: [GOOGLE_CLOUD_PROJECT=theirs, DATASET=trial] | GOOGLE_CLOUD_PROJECT=theirs | true
+          """)
   void aVariableOfTheOverlayIsRequiredToo(
       String environment, String source, String exported, boolean isRefused) throws IOException {
     Path dir = Files.createDirectory(root.resolve(environment));

@@ -89,17 +89,17 @@ class ServeProcessTest {
 
   private void assertAllAppliedOnceAndInOrder(JdbcTemplate jdbc) {
     Patience.whileAProcessStarts()
-        .until(
-            () ->
-                jdbc.queryForObject(
-                        "SELECT count(DISTINCT (consumer, what)) FROM applied", Integer.class)
-                    == 3 * orders);
+        .until(() ->
+            jdbc.queryForObject(
+                    "SELECT count(DISTINCT (consumer, what)) FROM applied", Integer.class)
+                == 3 * orders);
     assertThat(
             jdbc.queryForList(
                 """
-        SELECT * FROM (SELECT consumer, n, lag(n) OVER (PARTITION BY consumer, n % 20 ORDER BY position) AS previous
-                       FROM applied, CAST(CAST(what AS jsonb) ->> 'n' AS int) AS n) AS step
-        WHERE n <> previous + 20"""))
+                SELECT * FROM (SELECT consumer, n, lag(n) OVER (PARTITION BY consumer, n % 20 ORDER BY position) AS previous
+                               FROM applied, CAST(CAST(what AS jsonb) ->> 'n' AS int) AS n) AS step
+                WHERE n <> previous + 20\
+                """))
         .isEmpty();
     assertThat(
             services.provider.requests().stream()
@@ -129,22 +129,20 @@ class ServeProcessTest {
             "released", "-XX:TieredStopAtLevel=1", "-jar", jar, "serve", root.toString());
     TwinboxProcess old = start(released).ready();
 
-    underLoad(
-        () -> {
-          serve("").ready();
-          services.provider.release();
-          terminate(old);
-        });
+    underLoad(() -> {
+      serve("").ready();
+      services.provider.release();
+      terminate(old);
+    });
     answerCallsOfTheOtherVersion();
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
     TwinboxProcess current = processes.get(1);
-    underLoad(
-        () -> {
-          start(released.with("TWINBOX_EDITION", "0.10")).ready();
-          services.provider.release();
-          terminate(current);
-        });
+    underLoad(() -> {
+      start(released.with("TWINBOX_EDITION", "0.10")).ready();
+      services.provider.release();
+      terminate(current);
+    });
     answerCallsOfTheOtherVersion();
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
@@ -160,12 +158,11 @@ class ServeProcessTest {
    */
   private void answerCallsOfTheOtherVersion() {
     Patience.whileAProcessStarts()
-        .until(
-            () -> {
-              services.jdbc.execute(
-                  "SELECT call_answer(id, '{}', 'test') FROM inbox_dead WHERE NOT replay AND last_error LIKE '%Twinbox has changed%'");
-              return services.count("applied") >= 3L * orders;
-            });
+        .until(() -> {
+          services.jdbc.execute(
+              "SELECT call_answer(id, '{}', 'test') FROM inbox_dead WHERE NOT replay AND last_error LIKE '%Twinbox has changed%'");
+          return services.count("applied") >= 3L * orders;
+        });
   }
 
   @Test
@@ -213,9 +210,8 @@ class ServeProcessTest {
     twinbox("restore", "--reason=INC-7", "--yes");
     for (String consumer : List.of("payments", "mail")) {
       eventually()
-          .until(
-              () ->
-                  services.count("inbox_message WHERE consumer = '%s'".formatted(consumer)) == 500);
+          .until(() ->
+              services.count("inbox_message WHERE consumer = '%s'".formatted(consumer)) == 500);
       Path export =
           Files.write(
               root.resolve("export.csv"),
@@ -363,11 +359,10 @@ class ServeProcessTest {
   void afterSigtermCallsInFlightFinishAndNoFurtherCallBegins() {
     TwinboxProcess instance = serve("").ready();
 
-    underLoad(
-        () -> {
-          instance.sigterm();
-          eventually().until(() -> instance.output().contains("Stopping"));
-        });
+    underLoad(() -> {
+      instance.sigterm();
+      eventually().until(() -> instance.output().contains("Stopping"));
+    });
     instance.exitCode();
 
     // At most 40 calls were in flight: one for each of 20 ordering keys in each of 2 consumers.

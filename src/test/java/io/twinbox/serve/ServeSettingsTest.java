@@ -77,15 +77,15 @@ class ServeSettingsTest {
       delimiter = '|',
       textBlock =
           """
-      ${properties:provider.key} |                                            |                     | PROVIDER_KEY
-      ${env.TOKEN}               |                                            |                     | TOKEN
-      {{apiKey}}                 |                                            |                     | API_KEY
-      {{provider.key}}           |                                            | provider.key=${KEY} | KEY
-      {{mail.key}}               |                                            |                     | MAIL_KEY
-      none                       | ?proxyAuthPassword=RAW({{proxy.password}}) |                     | PROXY_PASSWORD
-      none                       | ?sslBundle=bank                            |                     | SPRING_SSL_BUNDLE_PEM_BANK_KEYSTORE_PRIVATEKEY
-      none                       | ?sslBundle={{bundle}}                      | bundle=bank         | SPRING_SSL_BUNDLE_JKS_BANK_KEYSTORE_PASSWORD
-      """)
+          ${properties:provider.key} |                                            |                     | PROVIDER_KEY
+          ${env.TOKEN}               |                                            |                     | TOKEN
+          {{apiKey}}                 |                                            |                     | API_KEY
+          {{provider.key}}           |                                            | provider.key=${KEY} | KEY
+          {{mail.key}}               |                                            |                     | MAIL_KEY
+          none                       | ?proxyAuthPassword=RAW({{proxy.password}}) |                     | PROXY_PASSWORD
+          none                       | ?sslBundle=bank                            |                     | SPRING_SSL_BUNDLE_PEM_BANK_KEYSTORE_PRIVATEKEY
+          none                       | ?sslBundle={{bundle}}                      | bundle=bank         | SPRING_SSL_BUNDLE_JKS_BANK_KEYSTORE_PASSWORD
+          """)
   void twoConsumersMayNotReadASecretFromTheSameEnvironmentVariable(
       String header, String options, String setting, String variable) throws IOException {
     for (String folder : List.of("orders/payments", "stock/mail")) {
@@ -137,25 +137,23 @@ class ServeSettingsTest {
       delimiter = '|',
       textBlock =
           """
-      PROVIDER_KEY=a                       | Set PAYMENTS_PROVIDER_KEY and MAIL_PROVIDER_KEY
-      TWINBOX_ROUTES=consume               | use --without
-      TWINBOX_CONSUME_REPEATCALL=23h       | would apply to every folder
-      TWINBOX_TOPIC_DIR=topics/invoices    | selects one folder
-      LEDGER_TOPIC_NAME=orders             | changes topic.name
-      INVOICES_TWINBOX_PRODUCE_MAX_EVENTS=9 | commands would not see
-      LEDGER_TWINBOX_OPERATE_OPERATORS=@a.b | one console
-      LEDGER_SPRING_DATASOURCE_URL=other   | one database
-      WAREHOUSE_TWINBOX_RELOAD=true        | have the same prefix
-      """)
+          PROVIDER_KEY=a                       | Set PAYMENTS_PROVIDER_KEY and MAIL_PROVIDER_KEY
+          TWINBOX_ROUTES=consume               | use --without
+          TWINBOX_CONSUME_REPEATCALL=23h       | would apply to every folder
+          TWINBOX_TOPIC_DIR=topics/invoices    | selects one folder
+          LEDGER_TOPIC_NAME=orders             | changes topic.name
+          INVOICES_TWINBOX_PRODUCE_MAX_EVENTS=9 | commands would not see
+          LEDGER_TWINBOX_OPERATE_OPERATORS=@a.b | one console
+          LEDGER_SPRING_DATASOURCE_URL=other   | one database
+          WAREHOUSE_TWINBOX_RELOAD=true        | have the same prefix
+          """)
   void aBrokenFolderThatIsNotServedDoesNotHideErrorsInEnvironmentVariables(
       String variable, String error) throws IOException {
     project.set("warehouse", "topic.name=warehouse");
     project.write("stock/mail/call.camel.yaml", SampleProject.CALL + "]");
 
-    assertThatThrownBy(
-            () ->
-                new ProjectService(
-                    root, List.of("topics/stock/mail"), variables(variable), Map.of()))
+    assertThatThrownBy(() ->
+            new ProjectService(root, List.of("topics/stock/mail"), variables(variable), Map.of()))
         .hasMessageContaining(error);
   }
 

@@ -108,32 +108,30 @@ class ServeTest {
         """);
 
     eventually()
-        .untilAsserted(
-            () -> {
-              assertThat(numbers("Consumer,name=mail"))
-                  .containsEntry("inbox_dead_letters", 2.0)
-                  .containsEntry("pause_age_seconds.consume", 0.0)
-                  .doesNotContainKeys("throughput_published", "scheduled_events");
-              assertThat(numbers("Consumer,name=payments"))
-                  .containsEntry("inbox_dead_letters", 0.0)
-                  .containsEntry("fx_owed.orders.EUR.", 10.0)
-                  .containsEntry("fx_owed.orders..EUR", 20.0)
-                  .containsKeys("throughput_applied", "reconcile_failed");
-              assertThat(numbers("Topic,name=orders"))
-                  .containsEntry("outbox_events.dead", 0.0)
-                  .containsEntry("scheduled_events", 0.0)
-                  .containsEntry("produce_watermark_timestamp_seconds.shop", 60.0)
-                  .containsEntry("pause_age_seconds.dispatch", 0.0)
-                  .doesNotContainKeys("throughput_applied", "inbox_dead_letters");
-              assertThat(numbers("Topic,name=stock"))
-                  .containsEntry("scheduled_events", 1.0)
-                  .hasEntrySatisfying(
-                      "pause_age_seconds.dispatch", age -> assertThat(age).isPositive());
-              assertThat(SampleServices.get(port, "prometheus", true).body())
-                  .containsPattern(
-                      "twinbox_inbox_dead_letters\\{consumer=\"mail\".*stock/mail.* 2.0")
-                  .containsPattern("twinbox_scheduled_events\\{.*topic=\"stock\"} 1.0");
-            });
+        .untilAsserted(() -> {
+          assertThat(numbers("Consumer,name=mail"))
+              .containsEntry("inbox_dead_letters", 2.0)
+              .containsEntry("pause_age_seconds.consume", 0.0)
+              .doesNotContainKeys("throughput_published", "scheduled_events");
+          assertThat(numbers("Consumer,name=payments"))
+              .containsEntry("inbox_dead_letters", 0.0)
+              .containsEntry("fx_owed.orders.EUR.", 10.0)
+              .containsEntry("fx_owed.orders..EUR", 20.0)
+              .containsKeys("throughput_applied", "reconcile_failed");
+          assertThat(numbers("Topic,name=orders"))
+              .containsEntry("outbox_events.dead", 0.0)
+              .containsEntry("scheduled_events", 0.0)
+              .containsEntry("produce_watermark_timestamp_seconds.shop", 60.0)
+              .containsEntry("pause_age_seconds.dispatch", 0.0)
+              .doesNotContainKeys("throughput_applied", "inbox_dead_letters");
+          assertThat(numbers("Topic,name=stock"))
+              .containsEntry("scheduled_events", 1.0)
+              .hasEntrySatisfying(
+                  "pause_age_seconds.dispatch", age -> assertThat(age).isPositive());
+          assertThat(SampleServices.get(port, "prometheus", true).body())
+              .containsPattern("twinbox_inbox_dead_letters\\{consumer=\"mail\".*stock/mail.* 2.0")
+              .containsPattern("twinbox_scheduled_events\\{.*topic=\"stock\"} 1.0");
+        });
     assertThat(names("io.twinbox:*"))
         .contains(
             "type=Operations,folder=topics/orders", "type=Operations,folder=topics/stock/mail")
@@ -167,32 +165,30 @@ class ServeTest {
         """);
 
     eventually()
-        .untilAsserted(
-            () -> {
-              String metrics = SampleServices.get(port, "prometheus", true).body();
-              assertThat(series(metrics, "inbox_dead_letters"))
-                  .containsExactlyInAnyOrder(
-                      "mail stock/mail stock 10.0",
-                      "payments orders/payments orders 0.0",
-                      "warehouse orders/warehouse orders 0.0");
-              assertThat(series(metrics, "parts_not_running"))
-                  .contains(
-                      "orders ledger consume invoices 1.0", "stock stock/shop produce stock 0.0");
-              assertThat(series(metrics, "outbox_events")).contains("orders due invoices 1.0");
-              assertThat(series(metrics, "pause_age_seconds"))
-                  .map(series -> series.replaceAll(" \\S+$", ""))
-                  .containsExactlyInAnyOrder(
-                      "stock/mail mail consume stock", "stock stock dispatch stock");
-              for (String ofDatabase : List.of("hold_age_seconds", "server_timeline")) {
-                assertThat(series(metrics, ofDatabase)).hasSize(1);
-              }
-              // These describe the work of one folder.
-              String ofFolder = "twinbox_(metrics_up|pubsub_up|call|event_age).*";
-              assertThat(metrics.lines())
-                  .filteredOn(line -> line.startsWith("twinbox_") && !line.matches(ofFolder))
-                  .map(line -> line.replaceAll("folder=\"[^\"]*\"| \\S+$", ""))
-                  .doesNotHaveDuplicates();
-            });
+        .untilAsserted(() -> {
+          String metrics = SampleServices.get(port, "prometheus", true).body();
+          assertThat(series(metrics, "inbox_dead_letters"))
+              .containsExactlyInAnyOrder(
+                  "mail stock/mail stock 10.0",
+                  "payments orders/payments orders 0.0",
+                  "warehouse orders/warehouse orders 0.0");
+          assertThat(series(metrics, "parts_not_running"))
+              .contains("orders ledger consume invoices 1.0", "stock stock/shop produce stock 0.0");
+          assertThat(series(metrics, "outbox_events")).contains("orders due invoices 1.0");
+          assertThat(series(metrics, "pause_age_seconds"))
+              .map(series -> series.replaceAll(" \\S+$", ""))
+              .containsExactlyInAnyOrder(
+                  "stock/mail mail consume stock", "stock stock dispatch stock");
+          for (String ofDatabase : List.of("hold_age_seconds", "server_timeline")) {
+            assertThat(series(metrics, ofDatabase)).hasSize(1);
+          }
+          // These describe the work of one folder.
+          String ofFolder = "twinbox_(metrics_up|pubsub_up|call|event_age).*";
+          assertThat(metrics.lines())
+              .filteredOn(line -> line.startsWith("twinbox_") && !line.matches(ofFolder))
+              .map(line -> line.replaceAll("folder=\"[^\"]*\"| \\S+$", ""))
+              .doesNotHaveDuplicates();
+        });
   }
 
   /** Returns each series as the values of its labels, sorted by their names, and its number. */

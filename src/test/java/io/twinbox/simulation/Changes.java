@@ -285,10 +285,9 @@ final class Changes {
       // Expect no charges for the orders due so far: a legacy system is assumed to have made them.
       world.model.orders.stream()
           .map(Order::number)
-          .filter(
-              order ->
-                  !world.scheduled("due_at > now()").containsValue(order)
-                      || world.broker.published.contains(order))
+          .filter(order ->
+              !world.scheduled("due_at > now()").containsValue(order)
+                  || world.broker.published.contains(order))
           .forEach(this::waive);
       world.earliestRow = world.now();
     }

@@ -161,12 +161,11 @@ final class Failures {
     if (consumer == machines.mail && exports.settle(consumer, advice.group(2), since, byContent)) {
       return;
     }
-    calls.forEach(
-        (key, order) -> {
-          if (world.model.isForbidden(consumer.name, order)) {
-            exports.run(consumer, "call-settle --made=FILE --others=waive --ids=" + key, byContent);
-          }
-        });
+    calls.forEach((key, order) -> {
+      if (world.model.isForbidden(consumer.name, order)) {
+        exports.run(consumer, "call-settle --made=FILE --others=waive --ids=" + key, byContent);
+      }
+    });
     exports.run(consumer, "call-settle --made=FILE --others=make-all", byContent);
   }
 

@@ -134,20 +134,18 @@ final class Model {
   void allow(String consumer, int order) {
     forbidden
         .entrySet()
-        .removeIf(
-            it ->
-                it.getKey().order == order
-                    && it.getKey().effect.consumer.equals(consumer)
-                    && it.getValue().equals(DROPPED));
+        .removeIf(it ->
+            it.getKey().order == order
+                && it.getKey().effect.consumer.equals(consumer)
+                && it.getValue().equals(DROPPED));
   }
 
   boolean isDropped(String consumer, int order) {
     return forbidden.entrySet().stream()
-        .anyMatch(
-            it ->
-                it.getKey().order == order
-                    && it.getKey().effect.consumer.equals(consumer)
-                    && it.getValue().equals(DROPPED));
+        .anyMatch(it ->
+            it.getKey().order == order
+                && it.getKey().effect.consumer.equals(consumer)
+                && it.getValue().equals(DROPPED));
   }
 
   boolean isForbidden(String consumer, int order) {

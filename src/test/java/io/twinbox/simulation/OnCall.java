@@ -45,10 +45,9 @@ final class OnCall {
       Optional<JsonNode> row =
           trouble().stream()
               .min(
-                  Comparator.comparing(
-                      it ->
-                          List.of("not received", "failed", "different", "overdue")
-                              .indexOf(it.get("state").asText())));
+                  Comparator.comparing(it ->
+                      List.of("not received", "failed", "different", "overdue")
+                          .indexOf(it.get("state").asText())));
       if (row.isEmpty()) {
         return;
       }

@@ -109,12 +109,11 @@ final class Pod implements AutoCloseable {
   private void takeOver(GenericApplicationContext context) {
     context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("pod", settings));
     // Remove the check that requires fsync. The test server never crashes, and fsync is slow.
-    context.addBeanFactoryPostProcessor(
-        factory -> {
-          if (context.containsBeanDefinition("databaseCheck")) {
-            context.removeBeanDefinition("databaseCheck");
-          }
-        });
+    context.addBeanFactoryPostProcessor(factory -> {
+      if (context.containsBeanDefinition("databaseCheck")) {
+        context.removeBeanDefinition("databaseCheck");
+      }
+    });
     context.registerBean("scheduler-component", Manual.class, Manual::new);
     context
         .getBeanFactory()

@@ -392,10 +392,9 @@ final class Project implements AutoCloseable {
     }
     long oldest = now.minus(Duration.ofDays(7)).getEpochSecond();
     for (Ledger ledger : running(Ledger.class)) {
-      ledger.backlog.removeIf(
-          it ->
-              it.getPublishTime().getSeconds() < oldest
-                  || (!ledger.isStopped && ledger.pod.deliver(it)));
+      ledger.backlog.removeIf(it ->
+          it.getPublishTime().getSeconds() < oldest
+              || (!ledger.isStopped && ledger.pod.deliver(it)));
       while (ledger.hasBeenBroken && ledger.pod.attemptStored()) {
         tick();
       }

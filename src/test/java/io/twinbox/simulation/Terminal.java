@@ -93,11 +93,10 @@ final class Terminal {
             Instant.class,
             withSettings()
                 .stubOnly()
-                .defaultAnswer(
-                    call ->
-                        call.getMethod().getName().equals("now")
-                            ? unlessStuck(now, start)
-                            : call.callRealMethod()))) {
+                .defaultAnswer(call ->
+                    call.getMethod().getName().equals("now")
+                        ? unlessStuck(now, start)
+                        : call.callRealMethod()))) {
       Result result =
           new Result(line.execute(words.toArray(String[]::new)), out.toString(), err.toString());
       if (result.exitCode == 2

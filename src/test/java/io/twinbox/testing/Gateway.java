@@ -25,18 +25,17 @@ public final class Gateway implements AutoCloseable {
   /** The server's address is {@code host:port}, or an HTTP URL without a path. */
   public Gateway(String server) throws IOException {
     int port = HostAndPort.fromString(server.replace("http://", "")).getPort();
-    run(
-        () -> {
-          while (true) {
-            Socket client = listener.accept();
-            Socket target = new Socket(InetAddress.getLoopbackAddress(), port);
-            if (!silencesNext.getAndSet(false)) {
-              working.add(client);
-            }
-            run(() -> copy(client, target, client));
-            run(() -> copy(target, client, client));
-          }
-        });
+    run(() -> {
+      while (true) {
+        Socket client = listener.accept();
+        Socket target = new Socket(InetAddress.getLoopbackAddress(), port);
+        if (!silencesNext.getAndSet(false)) {
+          working.add(client);
+        }
+        run(() -> copy(client, target, client));
+        run(() -> copy(target, client, client));
+      }
+    });
   }
 
   public String address() {

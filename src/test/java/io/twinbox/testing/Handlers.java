@@ -58,11 +58,10 @@ public final class Handlers implements AutoCloseable {
     exchange.getMessage().setBody(body);
     exchange.getMessage().getHeaders().putAll(attributes);
     new TransactionTemplate(new DataSourceTransactionManager(database))
-        .executeWithoutResult(
-            transaction -> {
-              routes.send("direct:handle", exchange);
-              transaction.setRollbackOnly();
-            });
+        .executeWithoutResult(transaction -> {
+          routes.send("direct:handle", exchange);
+          transaction.setRollbackOnly();
+        });
     return exchange;
   }
 

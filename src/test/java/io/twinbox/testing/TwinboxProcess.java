@@ -171,12 +171,11 @@ public final class TwinboxProcess implements AutoCloseable {
             .build();
     Patience.whileAProcessStarts()
         .ignoreExceptionsInstanceOf(IOException.class)
-        .failFast(
-            () -> {
-              if (!process.isAlive()) {
-                throw new AssertionError("The process exited before it was ready:\n" + output());
-              }
-            })
+        .failFast(() -> {
+          if (!process.isAlive()) {
+            throw new AssertionError("The process exited before it was ready:\n" + output());
+          }
+        })
         .until(
             () -> client.send(probe, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
     return this;

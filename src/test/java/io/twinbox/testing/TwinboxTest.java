@@ -403,20 +403,17 @@ public abstract class TwinboxTest {
 
   protected void awaitSessionsAtGate(int sessions) {
     eventually()
-        .until(
-            () ->
-                count(
-                        "pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'")
-                    >= sessions);
+        .until(() ->
+            count("pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'")
+                >= sessions);
   }
 
   /** Waits until at least this many sessions of the test's database wait for a lock. */
   protected void awaitBlockedSessions(int sessions) {
     eventually()
-        .until(
-            () ->
-                count(
-                        "pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
-                    >= sessions);
+        .until(() ->
+            count(
+                    "pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
+                >= sessions);
   }
 }

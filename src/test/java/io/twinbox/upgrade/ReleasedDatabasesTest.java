@@ -142,11 +142,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
       start(
           "produce,dispatch,consume,maintain",
           IntStream.range(0, INVOICES.length + 1)
-              .mapToObj(
-                  i ->
-                      i < INVOICES.length
-                          ? INVOICES[i]
-                          : "bigquery.emulator.host=" + bigQuery.url())
+              .mapToObj(i ->
+                  i < INVOICES.length ? INVOICES[i] : "bigquery.emulator.host=" + bigQuery.url())
               .toArray(String[]::new));
       eventually()
           .untilAsserted(() -> assertThat(count("ledger_entry WHERE event_id = 'BQ-new'")).isOne());
@@ -159,12 +156,11 @@ class ReleasedDatabasesTest extends TwinboxTest {
             .map(Map.Entry::getKey)
             .toList();
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(events())
-                    .extractingFromEntries(Map.Entry::getValue)
-                    .filteredOn("queued"::equals)
-                    .hasSize(behindDead));
+        .untilAsserted(() ->
+            assertThat(events())
+                .extractingFromEntries(Map.Entry::getValue)
+                .filteredOn("queued"::equals)
+                .hasSize(behindDead));
     assertThat(publishedIds())
         .hasSize(queued.size() - behindDead + 1)
         .doesNotHaveDuplicates()
@@ -214,19 +210,18 @@ class ReleasedDatabasesTest extends TwinboxTest {
       jdbc.execute("SELECT inbox_replay('{10,13}', 'test')");
 
       eventually()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          jdbc.queryForList(
-                              "SELECT concat_ws(', ', id, state, call_state) FROM inbox_message WHERE consumer = 'charges' AND NOT replay ORDER BY id",
-                              String.class))
-                      .containsExactly(
-                          "6, dead, not carried out",
-                          "8, discarded, carried out",
-                          "9, held back",
-                          "11, held back",
-                          "13, dead, unknown",
-                          "16, dead, unknown"));
+          .untilAsserted(() ->
+              assertThat(
+                      jdbc.queryForList(
+                          "SELECT concat_ws(', ', id, state, call_state) FROM inbox_message WHERE consumer = 'charges' AND NOT replay ORDER BY id",
+                          String.class))
+                  .containsExactly(
+                      "6, dead, not carried out",
+                      "8, discarded, carried out",
+                      "9, held back",
+                      "11, held back",
+                      "13, dead, unknown",
+                      "16, dead, unknown"));
       assertThat(provider.requests())
           .extracting(LocalProvider.Request::key)
           .containsExactlyInAnyOrderElementsOf(toBeMade);
@@ -388,21 +383,18 @@ class ReleasedDatabasesTest extends TwinboxTest {
     restore("24832b8");
 
     for (String migrations : List.of("run", "wait")) {
-      assertThatThrownBy(
-              () ->
-                  start(
-                      "dispatch", "twinbox.migrations=" + migrations, "twinbox.migrations-wait=1s"))
+      assertThatThrownBy(() ->
+              start("dispatch", "twinbox.migrations=" + migrations, "twinbox.migrations-wait=1s"))
           .hasRootCauseInstanceOf(StartupException.class)
           .hasStackTraceContaining("Run the migration job");
     }
     CompletableFuture<?> waiting =
         CompletableFuture.supplyAsync(() -> start("dispatch", "twinbox.migrations=wait"));
     eventually()
-        .until(
-            () ->
-                count(
-                        "pg_stat_activity WHERE datname = current_database() AND application_name = 'twinbox'")
-                    > 0);
+        .until(() ->
+            count(
+                    "pg_stat_activity WHERE datname = current_database() AND application_name = 'twinbox'")
+                > 0);
     migrate();
 
     waiting.join();
@@ -417,10 +409,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
       statement.execute("SELECT outbox_put('invoices', 'slow')");
       CompletableFuture<Void> upgrade = CompletableFuture.runAsync(this::migrate);
       eventually()
-          .until(
-              () ->
-                  count("pg_locks WHERE NOT granted AND relation = to_regclass('pubsub_outbox')")
-                      > 0);
+          .until(() ->
+              count("pg_locks WHERE NOT granted AND relation = to_regclass('pubsub_outbox')") > 0);
       jdbc.execute(
           "BEGIN; SET LOCAL lock_timeout TO '5s'; SELECT outbox_put('invoices', 'quick'); COMMIT");
       assertThat(upgrade).isNotDone();
@@ -495,11 +485,9 @@ class ReleasedDatabasesTest extends TwinboxTest {
       statement.execute("SELECT count(*) FROM pubsub_outbox_due");
       CompletableFuture<Void> upgrade = CompletableFuture.runAsync(this::migrate);
       eventually()
-          .until(
-              () ->
-                  count(
-                          "pg_locks WHERE NOT granted AND relation = to_regclass('pubsub_outbox_due')")
-                      > 0);
+          .until(() ->
+              count("pg_locks WHERE NOT granted AND relation = to_regclass('pubsub_outbox_due')")
+                  > 0);
       // Provoke a deadlock: the upgrade has locked pubsub_outbox, and waits for pubsub_outbox_due.
       statement.execute("SELECT count(*) FROM pubsub_outbox");
       pod.commit();

@@ -229,29 +229,23 @@ class RollingUpgradeTest extends TwinboxTest {
   /** Leaves one stored message for each state of a call. */
   private void leaveCallsUnfinished() {
     jdbc.execute("ALTER TABLE effect ADD CONSTRAINT closed CHECK (false)");
-    provider.answerWith(
-        request -> {
-          if (request.key().contains("unknown")) {
-            return new Answer(504, "", Map.of("Retry-After", "3600"));
-          }
-          return request.key().matches(".*(refused|partly/transfer).*")
-              ? new Answer(400, "")
-              : null;
-        });
+    provider.answerWith(request -> {
+      if (request.key().contains("unknown")) {
+        return new Answer(504, "", Map.of("Retry-After", "3600"));
+      }
+      return request.key().matches(".*(refused|partly/transfer).*") ? new Answer(400, "") : null;
+    });
     for (String key : List.of("answered", "partly", "refused", "unknown")) {
       publish("{\"n\": null}", Map.of("outbox_id", key));
     }
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        jdbc.queryForList(
-                            "SELECT state FROM inbox_call ORDER BY key", String.class))
-                    .containsExactly(
-                        "carried out, several requests",
-                        "unknown, partly done",
-                        "not carried out",
-                        "unknown"));
+        .untilAsserted(() ->
+            assertThat(jdbc.queryForList("SELECT state FROM inbox_call ORDER BY key", String.class))
+                .containsExactly(
+                    "carried out, several requests",
+                    "unknown, partly done",
+                    "not carried out",
+                    "unknown"));
   }
 
   private void assertOnlySafeCallsGoOn() {
@@ -332,13 +326,12 @@ class RollingUpgradeTest extends TwinboxTest {
 
   private void settleCallsUntil(Callable<Boolean> condition) {
     eventually()
-        .until(
-            () -> {
-              if (count("inbox_dead WHERE NOT replay AND " + OTHER_VERSION) > 0) {
-                settleCalls();
-              }
-              return condition.call();
-            });
+        .until(() -> {
+          if (count("inbox_dead WHERE NOT replay AND " + OTHER_VERSION) > 0) {
+            settleCalls();
+          }
+          return condition.call();
+        });
   }
 
   /** Acts as the operator, who looks up each call that a version has refused to repeat. */

@@ -134,7 +134,8 @@ class SchemaTest extends TwinboxTest {
     jdbc.execute(
         """
         DROP INDEX pubsub_outbox_by_topic, pubsub_outbox_by_ordering_key, pubsub_outbox_by_event_key,
-          pubsub_outbox_scheduled_by_event_key""");
+          pubsub_outbox_scheduled_by_event_key\
+        """);
 
     start("", "twinbox.migrations=only");
     Pattern.compile("CREATE INDEX CONCURRENTLY .*;")

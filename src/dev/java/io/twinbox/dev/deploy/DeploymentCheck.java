@@ -84,18 +84,17 @@ public final class DeploymentCheck {
 
   private void checkOverlay(Consumer<Finding> warnings) {
     Map.of("handle.camel.yaml", "consume", "query.sql", "produce")
-        .forEach(
-            (file, process) -> {
-              if (Files.exists(folder.resolve(file))
-                  && !TopicFile.read(folder.resolve(OVERLAY)).contains("processes/" + process)) {
-                mistakes.add(
-                    finding(
-                        folder.resolve(OVERLAY),
-                        "No process here runs " + file,
-                        "Add processes/%s to resources. If it runs elsewhere, add that line as a comment."
-                            .formatted(process)));
-              }
-            });
+        .forEach((file, process) -> {
+          if (Files.exists(folder.resolve(file))
+              && !TopicFile.read(folder.resolve(OVERLAY)).contains("processes/" + process)) {
+            mistakes.add(
+                finding(
+                    folder.resolve(OVERLAY),
+                    "No process here runs " + file,
+                    "Add processes/%s to resources. If it runs elsewhere, add that line as a comment."
+                        .formatted(process)));
+          }
+        });
     if (reconciles()) {
       checkReconcile(warnings);
     } else if (!Folders.totals(folder).isEmpty()

@@ -33,11 +33,10 @@ public record Destination(Path folder, String setting, String value) {
       throw new UncheckedIOException(e);
     }
     Set<String> settings = new TreeSet<>(file.stringPropertyNames());
-    settings.removeIf(
-        name ->
-            name.matches("(twinbox|spring|management)\\..*")
-                || !(name.equals(OwnVariables.PROVIDER)
-                    || file.getProperty(name).matches("(?is).*https?://.*")));
+    settings.removeIf(name ->
+        name.matches("(twinbox|spring|management)\\..*")
+            || !(name.equals(OwnVariables.PROVIDER)
+                || file.getProperty(name).matches("(?is).*https?://.*")));
     queries(folder).forEach(query -> settings.addAll(QueryText.settingsIn(query)));
     return settings.stream()
         .map(name -> new Destination(folder, name, file.getProperty(name, "")))

@@ -32,10 +32,9 @@ public record Environment(Path dir) {
 
   public static List<Environment> in(Path project) {
     return Folders.list(project, "deploy*").stream()
-        .filter(
-            dir ->
-                withoutComments(dir.resolve(Kustomization.FILE)).contains("k8s/environment")
-                    || new Environment(dir).hasCloudRun())
+        .filter(dir ->
+            withoutComments(dir.resolve(Kustomization.FILE)).contains("k8s/environment")
+                || new Environment(dir).hasCloudRun())
         .map(dir -> new Environment(dir.normalize()))
         .toList();
   }
@@ -108,11 +107,10 @@ public record Environment(Path dir) {
           .all().stream()
               .filter(table -> !table.dataset().equalsIgnoreCase("INFORMATION_SCHEMA"))
               .filter(table -> !table.project().equals("bigquery-public-data"))
-              .map(
-                  table ->
-                      table.project().isEmpty() || table.project().equals(googleProject())
-                          ? table.dataset()
-                          : table.project() + "." + table.dataset())
+              .map(table ->
+                  table.project().isEmpty() || table.project().equals(googleProject())
+                      ? table.dataset()
+                      : table.project() + "." + table.dataset())
               .distinct()
               .toList();
     } catch (StartupException | IllegalArgumentException e) {

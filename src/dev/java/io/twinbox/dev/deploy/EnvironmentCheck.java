@@ -120,11 +120,10 @@ public final class EnvironmentCheck {
     List<Destination> destinations = destinations(one);
     Set<String> missing = new TreeSet<>();
     destinations.forEach(destination -> missing.add(destination.variable()));
-    others.forEach(
-        other ->
-            other.variables().keySet().stream()
-                .filter(name -> !other.variables().get(name).isEmpty())
-                .forEach(missing::add));
+    others.forEach(other ->
+        other.variables().keySet().stream()
+            .filter(name -> !other.variables().get(name).isEmpty())
+            .forEach(missing::add));
     missing.removeIf(name -> !variables.getOrDefault(name, "").isEmpty());
     // Do not suggest a URL variable that several services share, as all would get the same URL.
     destinations.stream()
@@ -152,10 +151,8 @@ public final class EnvironmentCheck {
       String value = one.variables().get(name);
       boolean differs =
           all.stream()
-              .anyMatch(
-                  other ->
-                      other.setting().equals(used.setting())
-                          && !other.value().equals(used.value()));
+              .anyMatch(other ->
+                  other.setting().equals(used.setting()) && !other.value().equals(used.value()));
       boolean isReplaced = value != null && (differs || !name.equals(used.variable()));
       if (!isReplaced && !(used.isSharedAmong(all) && (value != null || !isAlone))) {
         continue;
@@ -285,10 +282,9 @@ public final class EnvironmentCheck {
         .map(Destination::variable)
         .filter(name -> same.getOrDefault(name, "").contains("."))
         .forEach(shared::add);
-    shared.forEach(
-        name ->
-            notes.add(
-                "%s and %s share %s. Make sure that this is intended".formatted(one, other, name)));
+    shared.forEach(name ->
+        notes.add(
+            "%s and %s share %s. Make sure that this is intended".formatted(one, other, name)));
   }
 
   private static List<String> states(Environment one) {

@@ -104,9 +104,8 @@ final class GoogleSql {
 
   TableData evaluate(EvaluateQueryRequest query, Map<String, TableData> tables) {
     EvaluateQueryRequest.Builder request = query.toBuilder();
-    tables.forEach(
-        (name, rows) ->
-            request.putTableContent(name, TableContent.newBuilder().setTableData(rows).build()));
+    tables.forEach((name, rows) ->
+        request.putTableContent(name, TableContent.newBuilder().setTableData(rows).build()));
     return call(query.getSql(), () -> stub.evaluateQuery(request.build()))
         .getContent()
         .getTableData();

@@ -149,10 +149,9 @@ public final class LocalBigQuery implements AutoCloseable {
   /** Returns the name and size of each table. */
   public List<String> tables() {
     return tables.values().stream()
-        .map(
-            t ->
-                String.format(Locale.ROOT, "%s.%s (%,d rows)", t.dataset, t.name, t.rows().size())
-                    .replace("(1 rows", "(1 row"))
+        .map(t ->
+            String.format(Locale.ROOT, "%s.%s (%,d rows)", t.dataset, t.name, t.rows().size())
+                .replace("(1 rows", "(1 row"))
         .sorted()
         .toList();
   }

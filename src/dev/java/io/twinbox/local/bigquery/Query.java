@@ -160,9 +160,8 @@ final class Query {
     }
     return function.matches(".*\\$(equal|greater|greater_or_equal|less|less_or_equal|between)")
         && call.getArgumentListList().stream()
-            .anyMatch(
-                part ->
-                    part.getResolvedColumnRefNode().getColumn().getName().equalsIgnoreCase(column));
+            .anyMatch(part ->
+                part.getResolvedColumnRefNode().getColumn().getName().equalsIgnoreCase(column));
   }
 
   private static <T extends Message> List<T> find(Class<T> type, List<Message> nodes) {
@@ -195,9 +194,8 @@ final class Query {
   private List<TableData.Row> evaluate() {
     if (!rowByRow) {
       Map<String, TableData> tables = new HashMap<>();
-      inputs.forEach(
-          (name, rows) ->
-              tables.put(name, data(rows.stream().map(row -> onlyRead(name, row)).toList())));
+      inputs.forEach((name, rows) ->
+          tables.put(name, data(rows.stream().map(row -> onlyRead(name, row)).toList())));
       if (tables.values().stream().mapToLong(TableData::getSerializedSize).sum() > MAX_BYTES) {
         throw ApiError.invalidQuery(
             "The local BigQuery can sort, join or group at most 4 MB of rows");

@@ -296,25 +296,24 @@ final class RestApi {
   private static ObjectNode schema(Query query) {
     ObjectNode schema = json();
     ArrayNode fields = schema.putArray("fields");
-    query.columns.forEach(
-        (name, type) -> {
-          Type element = type.isArray() ? type.asArray().getElementType() : type;
-          String typeName = element.getKind().name().replace("TYPE_", "");
-          ObjectNode field = fields.addObject().put("name", name);
-          field.put("mode", type.isArray() ? "REPEATED" : "NULLABLE");
-          field.put(
-              "type",
-              switch (typeName) {
-                case "INT64" -> "INTEGER";
-                case "DOUBLE" -> "FLOAT";
-                case "BOOL" -> "BOOLEAN";
-                case "STRUCT" -> "RECORD";
-                default -> typeName;
-              });
-          if (element.isStruct()) {
-            field.putArray("fields");
-          }
-        });
+    query.columns.forEach((name, type) -> {
+      Type element = type.isArray() ? type.asArray().getElementType() : type;
+      String typeName = element.getKind().name().replace("TYPE_", "");
+      ObjectNode field = fields.addObject().put("name", name);
+      field.put("mode", type.isArray() ? "REPEATED" : "NULLABLE");
+      field.put(
+          "type",
+          switch (typeName) {
+            case "INT64" -> "INTEGER";
+            case "DOUBLE" -> "FLOAT";
+            case "BOOL" -> "BOOLEAN";
+            case "STRUCT" -> "RECORD";
+            default -> typeName;
+          });
+      if (element.isStruct()) {
+        field.putArray("fields");
+      }
+    });
     return schema;
   }
 

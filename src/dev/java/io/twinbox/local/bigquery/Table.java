@@ -124,22 +124,19 @@ final class Table {
     return TypeFactory.createStructType(
         StreamSupport.stream(fields.spliterator(), false)
             .filter(field -> !QueryTables.PSEUDO_COLUMNS.containsKey(field.path("name").asText()))
-            .map(
-                field -> {
-                  String typeName = field.path("type").asText().toUpperCase(Locale.ROOT);
-                  Type type =
-                      typeName.matches("RECORD|STRUCT")
-                          ? struct(field.path("fields"))
-                          : typeName.equals("RANGE")
-                              ? TypeFactory.createRangeType(
-                                  scalar(
-                                      field.path("rangeElementType").path("type").asText("DATE")))
-                              : scalar(typeName);
-                  boolean repeated = field.path("mode").asText().equals("REPEATED");
-                  return new StructField(
-                      field.path("name").asText(),
-                      repeated ? TypeFactory.createArrayType(type) : type);
-                })
+            .map(field -> {
+              String typeName = field.path("type").asText().toUpperCase(Locale.ROOT);
+              Type type =
+                  typeName.matches("RECORD|STRUCT")
+                      ? struct(field.path("fields"))
+                      : typeName.equals("RANGE")
+                          ? TypeFactory.createRangeType(
+                              scalar(field.path("rangeElementType").path("type").asText("DATE")))
+                          : scalar(typeName);
+              boolean repeated = field.path("mode").asText().equals("REPEATED");
+              return new StructField(
+                  field.path("name").asText(), repeated ? TypeFactory.createArrayType(type) : type);
+            })
             .toList());
   }
 

@@ -36,12 +36,11 @@ final class StreamingPull implements StreamObserver<StreamingPullRequest> {
     this.topics = topics;
     this.faults = faults;
     this.client = client;
-    client.setOnReadyHandler(
-        () -> {
-          if (queue != null) {
-            queue.deliver();
-          }
-        });
+    client.setOnReadyHandler(() -> {
+      if (queue != null) {
+        queue.deliver();
+      }
+    });
     client.setOnCancelHandler(() -> close(null));
   }
 

@@ -68,10 +68,9 @@ final class CsvFile {
     this.lines = read(file).lines().toList();
     this.columns = columns;
     columns.forEach(column -> byName.put(normalize(column.path("name").asText()), column));
-    QueryTables.PSEUDO_COLUMNS.forEach(
-        (name, type) ->
-            byName.putIfAbsent(
-                normalize(name), JSON.createObjectNode().put("name", name).put("type", type)));
+    QueryTables.PSEUDO_COLUMNS.forEach((name, type) ->
+        byName.putIfAbsent(
+            normalize(name), JSON.createObjectNode().put("name", name).put("type", type)));
   }
 
   private static String read(Path file) {
@@ -196,13 +195,12 @@ final class CsvFile {
 
   private static boolean isSum(CSVRecord total, List<CSVRecord> others, int i) {
     return Stream.of(".", ",")
-        .anyMatch(
-            point ->
-                others.stream()
-                        .map(other -> number(cell(other, i), point))
-                        .reduce(BigDecimal.ZERO, BigDecimal::add)
-                        .compareTo(number(cell(total, i), point))
-                    == 0);
+        .anyMatch(point ->
+            others.stream()
+                    .map(other -> number(cell(other, i), point))
+                    .reduce(BigDecimal.ZERO, BigDecimal::add)
+                    .compareTo(number(cell(total, i), point))
+                == 0);
   }
 
   private static BigDecimal number(String text, String point) {

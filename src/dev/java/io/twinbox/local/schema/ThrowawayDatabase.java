@@ -51,15 +51,14 @@ public final class ThrowawayDatabase implements TestDatabase {
   /** Runs Twinbox's migrations directly, because Flyway would take a second to start. */
   private static void createTwinboxTables(DataSource template, String home) {
     JdbcTemplate jdbc = new JdbcTemplate(template);
-    jdbc.execute(
-        (Connection session) -> {
-          JdbcTemplate one = jdbc(session);
-          one.execute(
-              "CREATE SCHEMA IF NOT EXISTS \"%1$s\"; SET search_path = \"%1$s\"; CREATE TABLE twinbox_schema_history ()"
-                  .formatted(home));
-          Tables.migrations().forEach(one::execute);
-          return null;
-        });
+    jdbc.execute((Connection session) -> {
+      JdbcTemplate one = jdbc(session);
+      one.execute(
+          "CREATE SCHEMA IF NOT EXISTS \"%1$s\"; SET search_path = \"%1$s\"; CREATE TABLE twinbox_schema_history ()"
+              .formatted(home));
+      Tables.migrations().forEach(one::execute);
+      return null;
+    });
   }
 
   static JdbcTemplate jdbc(Connection session) {

@@ -71,12 +71,11 @@ final class DeployedFiles {
     return Folders.list(topicDir, "*").stream()
         .filter(Files::isRegularFile)
         .map(Folders::name)
-        .filter(
-            name ->
-                NEEDED.contains(name)
-                    || name.matches(
-                        ".+\\.(operation|metric|totals\\.(bigquery|expected|postgres))\\.sql")
-                    || used.contains(Folders.absolute(topicDir.resolve(name))))
+        .filter(name ->
+            NEEDED.contains(name)
+                || name.matches(
+                    ".+\\.(operation|metric|totals\\.(bigquery|expected|postgres))\\.sql")
+                || used.contains(Folders.absolute(topicDir.resolve(name))))
         .toList();
   }
 }

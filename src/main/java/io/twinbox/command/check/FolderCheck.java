@@ -59,12 +59,11 @@ public final class FolderCheck implements TopicCheck.Listener {
     Map<String, Object> dummies = new HashMap<>();
     // Report an empty line only as missing, and not also as a wrong value.
     Map.of("twinbox.produce.from", "1970-01-01T00:00:00Z", "twinbox.consume.repeat-call", "23h")
-        .forEach(
-            (name, value) -> {
-              if (unset.containsKey(name)) {
-                dummies.put(name, value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (unset.containsKey(name)) {
+            dummies.put(name, value);
+          }
+        });
     for (Path query : Folders.list(dir, "{query.sql,[!.]*.totals.bigquery.sql}")) {
       for (String name : unsetIn(query)) {
         unset.putIfAbsent(name, usedIn(query));

@@ -47,11 +47,10 @@ public final class RemovedFolders {
   private static List<Entry> gone(Kustomization lists, Path dir, List<Path> roots) {
     return lists.resources().stream()
         .filter(entry -> entry.path().matches("\\.\\./topics/.*(?<!\\.yaml|\\.yml|\\.json)"))
-        .filter(
-            entry ->
-                roots.stream()
-                    .map(Folders::absolute)
-                    .anyMatch(Folders.absolute(dir.resolve(entry.path()))::startsWith))
+        .filter(entry ->
+            roots.stream()
+                .map(Folders::absolute)
+                .anyMatch(Folders.absolute(dir.resolve(entry.path()))::startsWith))
         .filter(entry -> Folders.list(dir.resolve(entry.path()), "[kK]ustomization*").isEmpty())
         .toList();
   }

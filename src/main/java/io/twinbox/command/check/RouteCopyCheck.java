@@ -102,9 +102,8 @@ public final class RouteCopyCheck {
     Stream<Path> routesAndTheirFiles =
         Folders.list(dir, "*.camel.yaml").stream()
             .filter(file -> !file.equals(EditableRoute.CONSUME.fileIn(dir)))
-            .flatMap(
-                file ->
-                    Stream.concat(Stream.of(file), MentionedFiles.inFile(file, camel).stream()));
+            .flatMap(file ->
+                Stream.concat(Stream.of(file), MentionedFiles.inFile(file, camel).stream()));
     // A message may choose a statement, so also read those that no route names.
     return Stream.concat(routesAndTheirFiles, Folders.list(dir, "*.sql").stream())
         .map(Folders::absolute)

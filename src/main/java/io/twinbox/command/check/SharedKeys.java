@@ -40,17 +40,16 @@ final class SharedKeys implements TopicCheck.Listener {
       Map<CallKeys.Request, Path> earlier = new LinkedHashMap<>();
       for (Path dir : alike.size() > 1 ? alike : List.<Path>of()) {
         for (CallKeys.Request request : requestsOf(dir)) {
-          earlier.forEach(
-              (other, otherDir) -> {
-                if (request.collidesWith(other) && !otherDir.equals(dir)) {
-                  findings.add(
-                      Finding.at(
-                          request.step(),
-                          otherDir
-                              + " sends the same idempotency key, so the service may skip one of the requests",
-                          REMEDY));
-                }
-              });
+          earlier.forEach((other, otherDir) -> {
+            if (request.collidesWith(other) && !otherDir.equals(dir)) {
+              findings.add(
+                  Finding.at(
+                      request.step(),
+                      otherDir
+                          + " sends the same idempotency key, so the service may skip one of the requests",
+                      REMEDY));
+            }
+          });
           earlier.put(request, dir);
         }
       }

@@ -55,11 +55,10 @@ public class StartCheck implements BeanFactoryPostProcessor {
     mistakes.addAll(BindingCheck.check(settings));
     StartDateCheck.find(settings).ifPresent(mistakes::add);
     Map.of("dispatch", "twinbox.dispatch.topic", "consume", "subscription.name")
-        .forEach(
-            (set, name) ->
-                SettingsCheck.checkPubSubName(settings, name)
-                    .filter(it -> routeSets.contains(set))
-                    .ifPresent(mistakes::add));
+        .forEach((set, name) ->
+            SettingsCheck.checkPubSubName(settings, name)
+                .filter(it -> routeSets.contains(set))
+                .ifPresent(mistakes::add));
     boolean namesConsumer =
         !TopicSettings.inFile(settings, "twinbox.consumer").orElse("").isBlank();
     if (!Folders.hasHandler(dir)

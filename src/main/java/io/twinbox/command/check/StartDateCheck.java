@@ -26,18 +26,16 @@ final class StartDateCheck {
         START_DATE.matcher(
             Folders.hasQuery(dir) ? TopicFile.beginning(dir.resolve("query.sql")) : "");
     return TopicSettings.inFile(settings, SETTING)
-        .filter(
-            from ->
-                from.matches("[\\d-]{10}T.*")
-                    && start.find()
-                    && !from.startsWith(start.group(1) + "T00:00"))
-        .map(
-            from ->
-                PropertiesFileCheck.finding(
-                    dir,
-                    SETTING,
-                    "query.sql has the start date %s, so the rows between the beginning of that day and this time would be skipped, or emitted after a reload"
-                        .formatted(start.group(1)),
-                    "Write the same day in both, with the time 00:00:00. If they should differ, as after a rename, delete the comment above the start date."));
+        .filter(from ->
+            from.matches("[\\d-]{10}T.*")
+                && start.find()
+                && !from.startsWith(start.group(1) + "T00:00"))
+        .map(from ->
+            PropertiesFileCheck.finding(
+                dir,
+                SETTING,
+                "query.sql has the start date %s, so the rows between the beginning of that day and this time would be skipped, or emitted after a reload"
+                    .formatted(start.group(1)),
+                "Write the same day in both, with the time 00:00:00. If they should differ, as after a rename, delete the comment above the start date."));
   }
 }

@@ -30,14 +30,13 @@ public final class UndocumentedFunctions {
     SqlText sql = new SqlText(TopicFile.read(query), SqlText.Dialect.BIGQUERY);
     return CALL.matcher(sql.code())
         .results()
-        .map(
-            call ->
-                new Finding(
-                    query.toString(),
-                    sql.line(call.start()),
-                    "%s is not among BigQuery's documented functions, so the query may run only on this machine"
-                        .formatted(call.group(1)),
-                    "Write it with functions that BigQuery lists."))
+        .map(call ->
+            new Finding(
+                query.toString(),
+                sql.line(call.start()),
+                "%s is not among BigQuery's documented functions, so the query may run only on this machine"
+                    .formatted(call.group(1)),
+                "Write it with functions that BigQuery lists."))
         .distinct()
         .toList();
   }

@@ -120,10 +120,9 @@ public final class Databases {
   private DataSource dataSource(String url, String login) {
     if (url.matches("(?s)[^?]*@.*") || !hasDriver(url)) {
       SettingsCheck.checkUrl(login + ".url", url)
-          .ifPresent(
-              mistake -> {
-                throw new IllegalArgumentException(mistake.toString());
-              });
+          .ifPresent(mistake -> {
+            throw new IllegalArgumentException(mistake.toString());
+          });
     }
     IsolationLevelDataSourceAdapter database = new IsolationLevelDataSourceAdapter();
     database.setTargetDataSource(

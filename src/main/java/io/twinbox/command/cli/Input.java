@@ -45,16 +45,13 @@ public final class Input {
 
   public static boolean useKnownOptions(
       Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
-    arguments.replaceAll(
-        argument -> {
-          String name = argument.split("=", 2)[0];
-          String other = SAME_OPTION.get(name);
-          return other == null
-                  || command.findOption(name) != null
-                  || command.findOption(other) == null
-              ? argument
-              : other + argument.substring(name.length());
-        });
+    arguments.replaceAll(argument -> {
+      String name = argument.split("=", 2)[0];
+      String other = SAME_OPTION.get(name);
+      return other == null || command.findOption(name) != null || command.findOption(other) == null
+          ? argument
+          : other + argument.substring(name.length());
+    });
     if (command.name().equals("search") && command.findOption("--for") != null) {
       nameBareValue(arguments, command, "--for");
     }

@@ -163,11 +163,10 @@ public final class Selector {
         all.stream()
             .filter(it -> it.name().equals(name) && hasWantedTopic(it.topic()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "There is no %s.%s"
-                            .formatted(describe(), choices(all.stream().map(RecordedName::name)))));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "There is no %s.%s"
+                        .formatted(describe(), choices(all.stream().map(RecordedName::name)))));
     if (!hasWantedSource(found.source())) {
       throw missingFolder(own);
     }

@@ -17,10 +17,9 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
   /** Returns a folder's pairs of totals files, including pairs in which one file is missing. */
   public static List<TotalsFiles> in(Path folder) {
     return Folders.totals(folder).stream()
-        .map(
-            name ->
-                new TotalsFiles(
-                    folder, name, Snapshot.exists(folder.resolve(name + ".totals.expected.sql"))))
+        .map(name ->
+            new TotalsFiles(
+                folder, name, Snapshot.exists(folder.resolve(name + ".totals.expected.sql"))))
         .toList();
   }
 
@@ -59,13 +58,12 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
     }
     return Stream.of(expected(), postgres())
         .filter(file -> !Snapshot.exists(file))
-        .map(
-            file ->
-                new Finding(
-                    existing,
-                    1,
-                    "there is nothing to compare these totals with",
-                    "Add %s.".formatted(Folders.name(file))))
+        .map(file ->
+            new Finding(
+                existing,
+                1,
+                "there is nothing to compare these totals with",
+                "Add %s.".formatted(Folders.name(file))))
         .toList();
   }
 }

@@ -189,7 +189,8 @@ public final class HistoryCommand implements Callable<Integer> {
           """
           This database was restored, so Twinbox cannot tell whether this consumer has had its history before. Calls are made for the events that were published after that.
           If it has, add --waive-until=TIME with the time at which inbox-history was started then. If you are not sure, choose an earlier time: the calls since then stay in doubt.
-          If this is its first history, add --waive-until=%s"""
+          If this is its first history, add --waive-until=%s\
+          """
               .formatted(inbox.queryForObject("SELECT now()", Map.of(), Instant.class)));
     }
     return Objects.toString(parameters.getValue("running_since"), "infinity");

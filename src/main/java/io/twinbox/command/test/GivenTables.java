@@ -84,17 +84,16 @@ final class GivenTables {
       items.forEach(item -> checkFields(file, column, item));
     } else if (value instanceof Map<?, ?> record && column.has("fields")) {
       Map<String, JsonNode> fields = byName(column.get("fields"));
-      record.forEach(
-          (name, field) -> {
-            if (fields.containsKey(String.valueOf(name))) {
-              checkFields(file, fields.get(String.valueOf(name)), field);
-            } else {
-              throw file.mistake(
-                  name,
-                  "`%s` has no field `%s`. Its fields are %s"
-                      .formatted(column.path("name").asText(), name, fields.keySet()));
-            }
-          });
+      record.forEach((name, field) -> {
+        if (fields.containsKey(String.valueOf(name))) {
+          checkFields(file, fields.get(String.valueOf(name)), field);
+        } else {
+          throw file.mistake(
+              name,
+              "`%s` has no field `%s`. Its fields are %s"
+                  .formatted(column.path("name").asText(), name, fields.keySet()));
+        }
+      });
     }
   }
 

@@ -110,11 +110,10 @@ final class HandlerRunner implements AutoCloseable {
   }
 
   private String read(ConnectionCallback<String> query) {
-    return database.undo(
-        () -> {
-          setRole(role);
-          return database.jdbc.getJdbcOperations().execute(query);
-        });
+    return database.undo(() -> {
+      setRole(role);
+      return database.jdbc.getJdbcOperations().execute(query);
+    });
   }
 
   /** Runs the work with the consumer's SQL under this PostgreSQL role ("none" for no change). */

@@ -15,20 +15,19 @@ public final class JUnitReport {
   public static void write(Path file, Map<Path, List<Result>> folders) throws IOException {
     StringBuilder xml =
         new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
-    folders.forEach(
-        (folder, results) -> {
-          long failures = results.stream().filter(Result::failed).count();
-          long skipped = results.stream().filter(result -> result.skipped() != null).count();
-          xml.append(
-              "  <testsuite name=\"%s\" tests=\"%s\" failures=\"%s\" errors=\"0\"%s>\n"
-                  .formatted(
-                      escape(folder),
-                      results.size(),
-                      failures,
-                      skipped == 0 ? "" : " skipped=\"%s\"".formatted(skipped)));
-          results.forEach(result -> xml.append(testCase(folder, result)));
-          xml.append("  </testsuite>\n");
-        });
+    folders.forEach((folder, results) -> {
+      long failures = results.stream().filter(Result::failed).count();
+      long skipped = results.stream().filter(result -> result.skipped() != null).count();
+      xml.append(
+          "  <testsuite name=\"%s\" tests=\"%s\" failures=\"%s\" errors=\"0\"%s>\n"
+              .formatted(
+                  escape(folder),
+                  results.size(),
+                  failures,
+                  skipped == 0 ? "" : " skipped=\"%s\"".formatted(skipped)));
+      results.forEach(result -> xml.append(testCase(folder, result)));
+      xml.append("  </testsuite>\n");
+    });
     Files.createDirectories(file.toAbsolutePath().getParent());
     Files.writeString(file, xml.append("</testsuites>\n"));
   }

@@ -124,12 +124,10 @@ final class KeyFaults {
       Map<Key, ByteBuffer> later = byKey(query.events(next.again(next.since(), time)));
       Map<Key, ByteBuffer> gone = new HashMap<>(again);
       gone.keySet().removeAll(later.keySet());
-      later.forEach(
-          (key, payload) -> {
-            boolean replaces =
-                time.equals(endOfMinute) ? !gone.isEmpty() : gone.containsValue(payload);
-            compare(part, " a little later", key, payload, replaces);
-          });
+      later.forEach((key, payload) -> {
+        boolean replaces = time.equals(endOfMinute) ? !gone.isEmpty() : gone.containsValue(payload);
+        compare(part, " a little later", key, payload, replaces);
+      });
     }
   }
 

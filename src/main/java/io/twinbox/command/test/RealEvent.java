@@ -36,13 +36,12 @@ public final class RealEvent {
     NamedParameterJdbcTemplate jdbc = new NamedParameterJdbcTemplate(database);
     List<Map<String, Object>> found =
         new TransactionTemplate(new JdbcTransactionManager(database))
-            .execute(
-                transaction -> {
-                  SqlOperations.chooseSources(jdbc, settings);
-                  return jdbc.queryForList(
-                      SqlResources.read("sql/commands/test/event.sql"),
-                      SqlOperations.settings(settings).addValue("id", id));
-                });
+            .execute(transaction -> {
+              SqlOperations.chooseSources(jdbc, settings);
+              return jdbc.queryForList(
+                  SqlResources.read("sql/commands/test/event.sql"),
+                  SqlOperations.settings(settings).addValue("id", id));
+            });
     if (found.isEmpty()) {
       throw new IllegalArgumentException(
           "There is no event %s. inbox-dead and outbox-dead list ids".formatted(id));

@@ -125,11 +125,10 @@ public final class Rehearsal {
         continue;
       }
       try {
-        edited.database.undo(
-            () -> {
-              edited.apply(letter, response);
-              return null;
-            });
+        edited.database.undo(() -> {
+          edited.apply(letter, response);
+          return null;
+        });
         passed++;
       } catch (IllegalStateException e) {
         String reason =
@@ -150,9 +149,8 @@ public final class Rehearsal {
   }
 
   private static void print(Map<String, List<String>> reasons, Consumer<String> out) {
-    reasons.forEach(
-        (reason, examples) ->
-            out.accept("%s: %d, such as %s".formatted(reason, examples.size(), examples.get(0))));
+    reasons.forEach((reason, examples) ->
+        out.accept("%s: %d, such as %s".formatted(reason, examples.size(), examples.get(0))));
   }
 
   private Differences compare(Map<String, Object> event) {
@@ -217,12 +215,11 @@ public final class Rehearsal {
   private static Effect effect(HandlerRunner handler, Map<String, Object> event) {
     Effect effect = handler.database.undo(() -> apply(handler, event));
     Effect again = handler.database.undo(() -> apply(handler, event));
-    effect.tables.forEach(
-        (table, rows) ->
-            Streams.forEachPair(
-                rows.stream(),
-                again.tables.getOrDefault(table, List.of()).stream(),
-                (row, other) -> row.entrySet().retainAll(other.entrySet())));
+    effect.tables.forEach((table, rows) ->
+        Streams.forEachPair(
+            rows.stream(),
+            again.tables.getOrDefault(table, List.of()).stream(),
+            (row, other) -> row.entrySet().retainAll(other.entrySet())));
     return effect;
   }
 

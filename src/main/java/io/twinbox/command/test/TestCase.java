@@ -168,9 +168,8 @@ final class TestCase {
 
   private List<String> run(List<Map<String, Object>> found) {
     file.map(test.get("before"))
-        .forEach(
-            (table, rows) ->
-                file.list(rows).forEach(row -> callFunction("insert_row", table, row)));
+        .forEach((table, rows) ->
+            file.list(rows).forEach(row -> callFunction("insert_row", table, row)));
     if (runs != null) {
       current = test.get("runs");
       runs.produce(database, faults);

@@ -96,10 +96,9 @@ final class TestedCall {
     for (String scheme : List.of("http", "https")) {
       camel
           .getComponent(scheme, HttpComponent.class)
-          .setHttpClientConfigurer(
-              client ->
-                  client.addExecInterceptorAfter(
-                      ObservedRequest.NAME, "test", (request, s, chain) -> answer(request)));
+          .setHttpClientConfigurer(client ->
+              client.addExecInterceptorAfter(
+                  ObservedRequest.NAME, "test", (request, s, chain) -> answer(request)));
     }
     folder.settings().stream()
         .map(Setting::name)
@@ -116,10 +115,8 @@ final class TestedCall {
                 : EntityUtils.toString(request.getEntity(), StandardCharsets.UTF_8)));
     ClassicHttpResponse answer = new BasicClassicHttpResponse(response.status);
     // The test's response is text already, whatever charset its Content-Type names.
-    response.headers.forEach(
-        (name, value) ->
-            answer.setHeader(
-                name, value.replaceFirst("(?i)(; *charset=)(?!utf-8)[^;]*", "$1UTF-8")));
+    response.headers.forEach((name, value) ->
+        answer.setHeader(name, value.replaceFirst("(?i)(; *charset=)(?!utf-8)[^;]*", "$1UTF-8")));
     answer.setEntity(new StringEntity(response.body, ContentType.APPLICATION_JSON));
     return answer;
   }

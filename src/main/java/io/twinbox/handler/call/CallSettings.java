@@ -93,10 +93,8 @@ public final class CallSettings {
     Stream.concat(
             SSL_BUNDLE.matcher(text).results().map(use -> use.group(1) + "."),
             text.contains("sslBundle={{") ? Stream.of("") : Stream.empty())
-        .flatMap(
-            bundle ->
-                Stream.of("pem", "jks")
-                    .map(kind -> "spring.ssl.bundle.%s.%s".formatted(kind, bundle)))
+        .flatMap(bundle ->
+            Stream.of("pem", "jks").map(kind -> "spring.ssl.bundle.%s.%s".formatted(kind, bundle)))
         .flatMap(prefix -> namesBeginningWith(prefix, environment).stream())
         .forEach(name -> uses.add(new Use(name, false)));
     return uses;
@@ -139,11 +137,10 @@ public final class CallSettings {
   private static List<String> namesBeginningWith(
       String prefix, ConfigurableEnvironment environment) {
     return environment.getPropertySources().stream()
-        .flatMap(
-            source ->
-                source instanceof EnumerablePropertySource<?> known
-                    ? Stream.of(known.getPropertyNames())
-                    : Stream.empty())
+        .flatMap(source ->
+            source instanceof EnumerablePropertySource<?> known
+                ? Stream.of(known.getPropertyNames())
+                : Stream.empty())
         .filter(name -> SettingNames.variable(name).startsWith(SettingNames.variable(prefix)))
         .toList();
   }

@@ -97,25 +97,24 @@ class OpenCalls {
         .param("smallResponse", ResponseMemory.SMALL)
         .param("obeysHold", obeysHold)
         .param("repeatSeconds", repeatSeconds)
-        .query(
-            (row, number) ->
-                new CallRecord(
-                    row.getString("call_key"),
-                    row.getString("response"),
-                    row.getLong("response_size"),
-                    row.getString("first_made"),
-                    row.getBoolean("forgotten"),
-                    row.getBoolean("route_changed"),
-                    row.getBoolean("settings_changed"),
-                    row.getBoolean("maybe_busy"),
-                    row.getTimestamp("began"),
-                    row.getBoolean("waived"),
-                    row.getBoolean("at_most_once"),
-                    row.getString("final_error"),
-                    row.getBoolean("partly_done"),
-                    row.getString("kept_rows"),
-                    row.getString("doubt"),
-                    row.getBoolean("host_was_long_down")))
+        .query((row, number) ->
+            new CallRecord(
+                row.getString("call_key"),
+                row.getString("response"),
+                row.getLong("response_size"),
+                row.getString("first_made"),
+                row.getBoolean("forgotten"),
+                row.getBoolean("route_changed"),
+                row.getBoolean("settings_changed"),
+                row.getBoolean("maybe_busy"),
+                row.getTimestamp("began"),
+                row.getBoolean("waived"),
+                row.getBoolean("at_most_once"),
+                row.getString("final_error"),
+                row.getBoolean("partly_done"),
+                row.getString("kept_rows"),
+                row.getString("doubt"),
+                row.getBoolean("host_was_long_down")))
         .optional()
         .orElse(null);
   }

@@ -80,9 +80,8 @@ record RouteVersion(String hash, String files) {
       Map<String, Object> options = new TreeMap<>();
       // The YAML keys id, description and note only document a step, so they are not hashed. Inside
       // `parameters` they are kept, because there they become part of the request's URL.
-      mapping.forEach(
-          (name, value) ->
-              options.put(String.valueOf(name), "parameters".equals(name) ? value : steps(value)));
+      mapping.forEach((name, value) ->
+          options.put(String.valueOf(name), "parameters".equals(name) ? value : steps(value)));
       options.keySet().removeAll(DOCUMENTATION);
       return options;
     }

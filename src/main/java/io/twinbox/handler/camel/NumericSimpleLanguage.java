@@ -120,11 +120,10 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
 
       @Override
       public boolean matches(Exchange exchange) {
-        return Absent.allowedIn(
-            () -> {
-              UnmatchedXPaths.requireOneReading(condition, exchange, predicate::matches);
-              return predicate.matches(exchange);
-            });
+        return Absent.allowedIn(() -> {
+          UnmatchedXPaths.requireOneReading(condition, exchange, predicate::matches);
+          return predicate.matches(exchange);
+        });
       }
 
       @Override

@@ -31,12 +31,11 @@ public final class CallCheck {
     mistakes.addAll(new CredentialReads(camel, steps).find());
     steps.stream()
         .filter(step -> lacksDecimals(step, camel))
-        .map(
-            step ->
-                Finding.at(
-                    step,
-                    "providers differ in the decimals of this currency, so the amount could be off by a factor of 100",
-                    "Give `minorUnits` your provider's decimals in place of the currency (docs/write-a-request.md#amounts)."))
+        .map(step ->
+            Finding.at(
+                step,
+                "providers differ in the decimals of this currency, so the amount could be off by a factor of 100",
+                "Give `minorUnits` your provider's decimals in place of the currency (docs/write-a-request.md#amounts)."))
         .forEach(mistakes::add);
     UnconditionalCall.find(camel, handler, steps).ifPresent(mistakes::add);
     return mistakes;
@@ -44,10 +43,7 @@ public final class CallCheck {
 
   private static boolean lacksDecimals(ProcessorDefinition<?> step, CamelContext camel) {
     return Steps.expressions(step).stream()
-        .anyMatch(
-            value ->
-                DISPUTED_CURRENCY
-                    .matcher(camel.resolvePropertyPlaceholders(Steps.text(value)))
-                    .find());
+        .anyMatch(value ->
+            DISPUTED_CURRENCY.matcher(camel.resolvePropertyPlaceholders(Steps.text(value))).find());
   }
 }

@@ -57,11 +57,10 @@ record CarriedOver(CamelContext camel) {
     boolean mentions(String header) {
       return value(header).isPresent()
           || preparation.stream()
-              .anyMatch(
-                  other ->
-                      other instanceof RemoveHeadersDefinition
-                          || (other instanceof RemoveHeaderDefinition remove
-                              && header.equalsIgnoreCase(remove.getName())));
+              .anyMatch(other ->
+                  other instanceof RemoveHeadersDefinition
+                      || (other instanceof RemoveHeaderDefinition remove
+                          && header.equalsIgnoreCase(remove.getName())));
     }
 
     String method() {
@@ -73,11 +72,10 @@ record CarriedOver(CamelContext camel) {
     /** Returns whether the route has left the previous HTTP response's body unread and in place. */
     boolean ignoresBody() {
       return preparation.stream()
-          .allMatch(
-              other ->
-                  KEEP_BODY.contains(other.getShortName())
-                      && Steps.headers(other).stream()
-                          .noneMatch(header -> Steps.text(header).contains("${body")));
+          .allMatch(other ->
+              KEEP_BODY.contains(other.getShortName())
+                  && Steps.headers(other).stream()
+                      .noneMatch(header -> Steps.text(header).contains("${body")));
     }
   }
 
@@ -99,13 +97,12 @@ record CarriedOver(CamelContext camel) {
     if (previous.step.getUri().equals(next.step.getUri())) {
       Stream.of("CamelHttpPath", "CamelHttpQuery", "CamelHttpMethod")
           .filter(header -> previous.value(header).isPresent() && !next.mentions(header))
-          .map(
-              header ->
-                  Finding.at(
-                      next.step,
-                      "this request does not get the %s of the one before it".formatted(header),
-                      "If it should, set the header again. Otherwise, put `removeHeader: %s` before it."
-                          .formatted(header)))
+          .map(header ->
+              Finding.at(
+                  next.step,
+                  "this request does not get the %s of the one before it".formatted(header),
+                  "If it should, set the header again. Otherwise, put `removeHeader: %s` before it."
+                      .formatted(header)))
           .forEach(mistakes::add);
     }
   }

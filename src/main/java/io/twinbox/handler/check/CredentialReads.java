@@ -19,12 +19,8 @@ record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
 
   List<Finding> find() {
     return steps.stream()
-        .flatMap(
-            step ->
-                sql(step)
-                    .map(SqlEndpoint::getOutputHeader)
-                    .map(header -> find(step, header))
-                    .stream())
+        .flatMap(step ->
+            sql(step).map(SqlEndpoint::getOutputHeader).map(header -> find(step, header)).stream())
         .flatMap(List::stream)
         .toList();
   }
@@ -36,18 +32,16 @@ record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
     return Steps.withNested(siblings.subList(siblings.indexOf(lookup) + 1, siblings.size()))
         .stream()
         .takeWhile(step -> !mayReplace(step, name))
-        .filter(
-            step ->
-                Steps.expressions(step).stream()
-                    .filter(expression -> !"constant".equals(expression.getLanguage()))
-                    .flatMap(expression -> Assignments.readBy(expression).stream())
-                    .anyMatch(name::equalsIgnoreCase))
-        .map(
-            step ->
-                Finding.at(
-                    step,
-                    LookupStep.READS_CREDENTIAL.formatted(header),
-                    LookupStep.USE_VARIABLE.formatted(header)))
+        .filter(step ->
+            Steps.expressions(step).stream()
+                .filter(expression -> !"constant".equals(expression.getLanguage()))
+                .flatMap(expression -> Assignments.readBy(expression).stream())
+                .anyMatch(name::equalsIgnoreCase))
+        .map(step ->
+            Finding.at(
+                step,
+                LookupStep.READS_CREDENTIAL.formatted(header),
+                LookupStep.USE_VARIABLE.formatted(header)))
         .toList();
   }
 

@@ -81,10 +81,9 @@ final class Symbols {
       text =
           INNERMOST
               .matcher(text)
-              .replaceAll(
-                  it ->
-                      Matcher.quoteReplacement(
-                          function(it.group(1)).replace('{', '(').replace('}', ')')));
+              .replaceAll(it ->
+                  Matcher.quoteReplacement(
+                      function(it.group(1)).replace('{', '(').replace('}', ')')));
     }
     return text;
   }

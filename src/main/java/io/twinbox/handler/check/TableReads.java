@@ -106,8 +106,7 @@ public final class TableReads {
         .filter(sources -> sources.group(1) != null)
         .flatMap(sources -> Stream.of(sources.group(1).split(",")))
         .map(TABLE::matcher)
-        .anyMatch(
-            table ->
-                table.lookingAt() && !ownNames.contains(table.group(1).toLowerCase(Locale.ROOT)));
+        .anyMatch(table ->
+            table.lookingAt() && !ownNames.contains(table.group(1).toLowerCase(Locale.ROOT)));
   }
 }

@@ -66,23 +66,21 @@ final class TemplateCheck {
     structured = assignments.madeOf((name, value) -> hasStructure(value));
     ofKeys = assignments.usedInKeys();
     unescaped =
-        assignments.madeOf(
-            (name, value) ->
-                ofKeys.contains(name)
-                    ? hasValues(value) && hasStructure(value)
-                    : isUnescaped(value) && Assignments.urlFormat(name) == null);
+        assignments.madeOf((name, value) ->
+            ofKeys.contains(name)
+                ? hasValues(value) && hasStructure(value)
+                : isUnescaped(value) && Assignments.urlFormat(name) == null);
   }
 
   List<Finding> find() {
     for (ProcessorDefinition<?> step : steps) {
       Steps.assignments(step)
-          .forEach(
-              (name, value) -> {
-                checkCollecting(step, name, value);
-                if (!ofKeys.contains(name)) {
-                  checkTemplate(step, value);
-                }
-              });
+          .forEach((name, value) -> {
+            checkCollecting(step, name, value);
+            if (!ofKeys.contains(name)) {
+              checkTemplate(step, value);
+            }
+          });
       Steps.body(step).forEach(body -> checkTemplate(step, body));
       String variable =
           step instanceof ToDefinition to
@@ -126,15 +124,14 @@ final class TemplateCheck {
     if ((hasUnknownTag || isOtherFormat) && !Xml.is(outline)) {
       assignments.functions(value).stream()
           .filter(this::mayHoldAnyText)
-          .forEach(
-              function ->
-                  report(
-                      step,
-                      "Twinbox cannot escape %s in %s"
-                          .formatted(
-                              function, hasUnknownTag ? "this kind of text" : "this Content-Type"),
-                      "Use `marshal`, or allow only harmless characters first: `validate: {simple: \"%s regex '[A-Za-z0-9 .-]*'\"}`."
-                          .formatted(function)));
+          .forEach(function ->
+              report(
+                  step,
+                  "Twinbox cannot escape %s in %s"
+                      .formatted(
+                          function, hasUnknownTag ? "this kind of text" : "this Content-Type"),
+                  "Use `marshal`, or allow only harmless characters first: `validate: {simple: \"%s regex '[A-Za-z0-9 .-]*'\"}`."
+                      .formatted(function)));
     }
     for (String function : assignments.functions(value)) {
       if (Xml.is(outline) && CHOOSES_TAGS.matcher(function).matches()) {
@@ -179,10 +176,9 @@ final class TemplateCheck {
     return !Assignments.readBy(function).isEmpty()
         && !HARMLESS.matcher(function).matches()
         && steps.stream()
-            .noneMatch(
-                step ->
-                    step instanceof ValidateDefinition validate
-                        && Steps.text(validate).contains(function));
+            .noneMatch(step ->
+                step instanceof ValidateDefinition validate
+                    && Steps.text(validate).contains(function));
   }
 
   private static boolean isReadBy(List<ProcessorDefinition<?>> readers, String name) {

@@ -106,14 +106,13 @@ final class UnconditionalCall {
   private static List<ProcessorDefinition<?>> guards(
       ProcessorDefinition<?> request, List<ProcessorDefinition<?>> call) {
     return call.stream()
-        .filter(
-            step ->
-                !Objects.equals(
-                        ProcessorDefinitionHelper.getRoute(step),
-                        ProcessorDefinitionHelper.getRoute(request))
-                    || Steps.withNested(List.of(step)).contains(request)
-                    || (call.indexOf(step) < call.indexOf(request)
-                        && has(List.of(step), "stop|throwException|validate")))
+        .filter(step ->
+            !Objects.equals(
+                    ProcessorDefinitionHelper.getRoute(step),
+                    ProcessorDefinitionHelper.getRoute(request))
+                || Steps.withNested(List.of(step)).contains(request)
+                || (call.indexOf(step) < call.indexOf(request)
+                    && has(List.of(step), "stop|throwException|validate")))
         .toList();
   }
 
@@ -171,15 +170,14 @@ final class UnconditionalCall {
   private void addAliases(List<ProcessorDefinition<?>> steps) {
     for (ProcessorDefinition<?> step : steps) {
       Steps.assignments(step)
-          .forEach(
-              (target, value) -> {
-                String name = target.substring(target.indexOf('.') + 1);
-                if (tested.contains(name)) {
-                  names(value).forEach(this::addTested);
-                } else if (value != null && isInCall(value)) {
-                  addTested(name);
-                }
-              });
+          .forEach((target, value) -> {
+            String name = target.substring(target.indexOf('.') + 1);
+            if (tested.contains(name)) {
+              names(value).forEach(this::addTested);
+            } else if (value != null && isInCall(value)) {
+              addTested(name);
+            }
+          });
     }
   }
 
@@ -205,11 +203,10 @@ final class UnconditionalCall {
         // A branch without an effect is harmless if the call has kept its events away.
         List<List<ProcessorDefinition<?>>> idle =
             IntStream.range(0, branches.size())
-                .filter(
-                    i ->
-                        i < conditions.size()
-                            ? !isInCall(conditions.get(i))
-                            : conditions.stream().noneMatch(this::isInCall))
+                .filter(i ->
+                    i < conditions.size()
+                        ? !isInCall(conditions.get(i))
+                        : conditions.stream().noneMatch(this::isInCall))
                 .mapToObj(branches::get)
                 .filter(branch -> !writes(branch))
                 .toList();

@@ -124,13 +124,12 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     }
     Object body = exchange.getMessage().getBody();
     List<Placeholder> all = statement.parameters.all();
-    return statement.parameters.jdbc(
-        parameter ->
-            parameter.list()
-                    && value(statement, all.indexOf(parameter), exchange, body)
-                        instanceof List<?> elements
-                ? elements.size()
-                : 1);
+    return statement.parameters.jdbc(parameter ->
+        parameter.list()
+                && value(statement, all.indexOf(parameter), exchange, body)
+                    instanceof List<?> elements
+            ? elements.size()
+            : 1);
   }
 
   @Override

@@ -58,11 +58,10 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
       all()
           .filter(
               set -> names.contains(set.getKey()) || Texts.KEY_NAME.matcher(set.getKey()).find())
-          .forEach(
-              set -> {
-                names.add(set.getKey());
-                names.addAll(readBy(set.getValue()));
-              });
+          .forEach(set -> {
+            names.add(set.getKey());
+            names.addAll(readBy(set.getValue()));
+          });
       if (names.contains(BODY)) {
         steps.forEach(step -> Steps.body(step).forEach(body -> names.addAll(readBy(body))));
       }
@@ -79,10 +78,9 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
     for (int size = -1; size < names.size(); ) {
       size = names.size();
       all()
-          .filter(
-              set ->
-                  test.test(set.getKey(), set.getValue())
-                      || readBy(set.getValue()).stream().anyMatch(names::contains))
+          .filter(set ->
+              test.test(set.getKey(), set.getValue())
+                  || readBy(set.getValue()).stream().anyMatch(names::contains))
           .forEach(set -> names.add(set.getKey()));
     }
     return names;

@@ -60,14 +60,12 @@ public final class BodyEncoder {
     Charset charset = declared == null ? UTF_8 : declared;
     StringJoiner form = new StringJoiner("&");
     fields(body)
-        .forEach(
-            (name, value) -> {
-              if (value != null) {
-                requireEncodable(name + value, charset);
-                form.add(
-                    URLEncoder.encode(name, charset) + "=" + URLEncoder.encode(value, charset));
-              }
-            });
+        .forEach((name, value) -> {
+          if (value != null) {
+            requireEncodable(name + value, charset);
+            form.add(URLEncoder.encode(name, charset) + "=" + URLEncoder.encode(value, charset));
+          }
+        });
     return form.toString().getBytes(UTF_8);
   }
 

@@ -37,11 +37,10 @@ final class Queries {
       ofCamel.stream()
           .filter(other -> name(other).equals(name(field)))
           .findFirst()
-          .ifPresent(
-              other -> {
-                ofCamel.remove(other);
-                kept.add(field.contains("=RAW") ? other : RESERVED.escape(field));
-              });
+          .ifPresent(other -> {
+            ofCamel.remove(other);
+            kept.add(field.contains("=RAW") ? other : RESERVED.escape(field));
+          });
     }
     return kept.isEmpty() ? null : String.join("&", kept);
   }

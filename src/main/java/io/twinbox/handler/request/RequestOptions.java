@@ -60,10 +60,8 @@ record RequestOptions(
     return FINAL_OPTION
         .matcher(uri)
         .results()
-        .flatMap(
-            option ->
-                Stream.of(
-                    URLDecoder.decode(option.group(1), StandardCharsets.UTF_8).split(",", -1)))
+        .flatMap(option ->
+            Stream.of(URLDecoder.decode(option.group(1), StandardCharsets.UTF_8).split(",", -1)))
         .map(status -> finalStatus(status.strip()))
         .toList();
   }

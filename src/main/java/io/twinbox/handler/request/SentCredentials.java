@@ -73,9 +73,8 @@ final class SentCredentials {
         .matcher(request.getPath())
         .results()
         .map(MatchResult::group)
-        .filter(
-            part ->
-                part.equals(part.toUpperCase(Locale.ROOT)) || !PLAIN_WORD.matcher(part).matches())
+        .filter(part ->
+            part.equals(part.toUpperCase(Locale.ROOT)) || !PLAIN_WORD.matcher(part).matches())
         .forEach(this::add);
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     if (request.getEntity() != null) {

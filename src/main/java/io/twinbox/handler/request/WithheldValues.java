@@ -95,16 +95,15 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
 
   Map<String, Object> remove(Message message) {
     Map<String, Object> removed = new CaseInsensitiveMap();
-    headers.forEach(
-        (name, entry) -> {
-          Withheld header = (Withheld) entry;
-          if (header.is(message.getHeader(name))) {
-            removed.put(name, message.removeHeader(name));
-            if (header.replacement != null) {
-              message.setHeader(name, header.replacement);
-            }
-          }
-        });
+    headers.forEach((name, entry) -> {
+      Withheld header = (Withheld) entry;
+      if (header.is(message.getHeader(name))) {
+        removed.put(name, message.removeHeader(name));
+        if (header.replacement != null) {
+          message.setHeader(name, header.replacement);
+        }
+      }
+    });
     if (body != null && body.is(message.getBody())) {
       message.setBody(body.replacement);
     }
@@ -129,13 +128,12 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
 
   private static Map<String, Object> allBut(Map<String, Object> next, Map<String, Object> current) {
     Map<String, Object> headers = new CaseInsensitiveMap();
-    current.forEach(
-        (name, value) -> {
-          Withheld header = new Withheld(value, next.get(name));
-          if (!header.is(header.replacement)) {
-            headers.put(name, header);
-          }
-        });
+    current.forEach((name, value) -> {
+      Withheld header = new Withheld(value, next.get(name));
+      if (!header.is(header.replacement)) {
+        headers.put(name, header);
+      }
+    });
     return headers;
   }
 }

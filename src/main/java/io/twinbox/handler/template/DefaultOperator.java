@@ -18,11 +18,10 @@ public final class DefaultOperator extends OtherExpression {
 
   /** Replaces Camel's operators, before a parser gives them their operands. */
   public static void useIn(List<SimpleNode> nodes) {
-    nodes.replaceAll(
-        node ->
-            node instanceof OtherExpression other && other.getLeft() == null
-                ? new DefaultOperator(node.getToken())
-                : node);
+    nodes.replaceAll(node ->
+        node instanceof OtherExpression other && other.getLeft() == null
+            ? new DefaultOperator(node.getToken())
+            : node);
   }
 
   @Override

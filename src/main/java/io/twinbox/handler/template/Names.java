@@ -43,18 +43,14 @@ public final class Names {
   /** Rewrites an expression, so that each value in a name passes through {@link #asPart}. */
   public static String confine(String expression) {
     return NAME.matcher(expression)
-        .replaceAll(
-            name ->
-                Matcher.quoteReplacement(
-                    VALUE
-                        .matcher(name.group())
-                        .replaceAll(
-                            value ->
-                                READS_MESSAGE.matcher(value.group()).find()
-                                    ? "\\${"
-                                        + (name.group(1) == null ? FILE_PART : SETTING_PART)
-                                        + "($0)}"
-                                    : "$0")));
+        .replaceAll(name ->
+            Matcher.quoteReplacement(
+                VALUE
+                    .matcher(name.group())
+                    .replaceAll(value ->
+                        READS_MESSAGE.matcher(value.group()).find()
+                            ? "\\${" + (name.group(1) == null ? FILE_PART : SETTING_PART) + "($0)}"
+                            : "$0")));
   }
 
   /**

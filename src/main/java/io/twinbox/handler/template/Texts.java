@@ -221,11 +221,10 @@ public final class Texts {
   Object readable(Object value) {
     if (value instanceof Map<?, ?> map) {
       Map<Object, Object> fields = new LinkedHashMap<>(map);
-      fields.replaceAll(
-          (name, field) ->
-              field instanceof String && !KEY_NAME.matcher(name.toString()).find()
-                  ? readable(field)
-                  : field);
+      fields.replaceAll((name, field) ->
+          field instanceof String && !KEY_NAME.matcher(name.toString()).find()
+              ? readable(field)
+              : field);
       return fields;
     }
     if (!(find(value) instanceof Draft draft)) {

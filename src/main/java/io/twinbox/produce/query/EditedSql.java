@@ -61,12 +61,11 @@ public final class EditedSql {
   public String relocate(String error) {
     return POSITION
         .matcher(error)
-        .replaceAll(
-            at -> {
-              int line = Math.max(1, Math.min(Integer.parseInt(at.group(1)), origins.size()));
-              String origin = origins.get(line - 1);
-              return origin.contains(":") ? origin : origin + ":" + at.group(2);
-            });
+        .replaceAll(at -> {
+          int line = Math.max(1, Math.min(Integer.parseInt(at.group(1)), origins.size()));
+          String origin = origins.get(line - 1);
+          return origin.contains(":") ? origin : origin + ":" + at.group(2);
+        });
   }
 
   @Override

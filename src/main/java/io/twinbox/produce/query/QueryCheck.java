@@ -105,12 +105,11 @@ public final class QueryCheck {
     conditions.stream()
         .flatMap(condition -> condition.tokens().stream())
         .filter(token -> token.is("RAND") && token.inside() != null)
-        .forEach(
-            token ->
-                report(
-                    token,
-                    "this condition picks rows by chance, so the others may never be emitted",
-                    "Remove it. For a fixed sample, test MOD(FARM_FINGERPRINT(id), 10) = 0."));
+        .forEach(token ->
+            report(
+                token,
+                "this condition picks rows by chance, so the others may never be emitted",
+                "Remove it. For a fixed sample, test MOD(FARM_FINGERPRINT(id), 10) = 0."));
   }
 
   private void findUnstableKey() {
@@ -134,12 +133,11 @@ public final class QueryCheck {
     Stream.concat(key.stream(), query.trace("PAYLOAD").stream())
         .filter(this::needsAllRows)
         .collect(Collectors.groupingBy(Use::select))
-        .forEach(
-            (select, aggregates) ->
-                sinceFilters.of(select).entries().stream()
-                    .filter(it -> !partial(aggregates, it.getKey(), it.getValue()).isEmpty())
-                    .findFirst()
-                    .ifPresent(it -> reportPartial(aggregates, it.getKey(), it.getValue())));
+        .forEach((select, aggregates) ->
+            sinceFilters.of(select).entries().stream()
+                .filter(it -> !partial(aggregates, it.getKey(), it.getValue()).isEmpty())
+                .findFirst()
+                .ifPresent(it -> reportPartial(aggregates, it.getKey(), it.getValue())));
   }
 
   private boolean needsAllRows(Use use) {
@@ -163,11 +161,9 @@ public final class QueryCheck {
   private List<Use> partial(List<Use> aggregates, String alias, Condition filter) {
     List<Use> partial =
         aggregates.stream()
-            .filter(
-                use ->
-                    !(use.token().is("MAX")
-                        && Use.shareColumn(
-                            use.select().trace(use.token().inside()), filter.uses())))
+            .filter(use ->
+                !(use.token().is("MAX")
+                    && Use.shareColumn(use.select().trace(use.token().inside()), filter.uses())))
             .filter(
                 use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
             .toList();
@@ -255,13 +251,12 @@ public final class QueryCheck {
     values.stream()
         .flatMap(List::stream)
         .filter(use -> use.token().is(UNTIL))
-        .forEach(
-            use ->
-                suspect(
-                    use.token(),
-                    "%s is used like the current time, but in scheduled runs it is the year 9000"
-                        .formatted(written(use.token())),
-                    "Use it only to end the range that @since begins. To wait until a period is over, compare with CURRENT_TIMESTAMP(). docs/query-recipes.md has recipes for closed periods and for APPENDS."));
+        .forEach(use ->
+            suspect(
+                use.token(),
+                "%s is used like the current time, but in scheduled runs it is the year 9000"
+                    .formatted(written(use.token())),
+                "Use it only to end the range that @since begins. To wait until a period is over, compare with CURRENT_TIMESTAMP(). docs/query-recipes.md has recipes for closed periods and for APPENDS."));
   }
 
   private static boolean usesUntilAsNow(Condition condition, List<Use> range, List<Use> watermark) {

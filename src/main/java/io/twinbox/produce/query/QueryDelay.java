@@ -89,15 +89,13 @@ public final class QueryDelay {
     return INTERVAL
         .matcher(own + " " + cutOff)
         .results()
-        .map(
-            it ->
-                Duration.of(
-                    Long.parseLong(it.group(1)),
-                    ChronoUnit.valueOf(it.group(2).toUpperCase(Locale.ROOT) + "S")))
-        .filter(
-            interval ->
-                interval.toDays()
-                    <= (isAboutMonths(condition) ? MAX_DAYS_AFTER_MONTH : MAX_DAYS_OF_DELAY))
+        .map(it ->
+            Duration.of(
+                Long.parseLong(it.group(1)),
+                ChronoUnit.valueOf(it.group(2).toUpperCase(Locale.ROOT) + "S")))
+        .filter(interval ->
+            interval.toDays()
+                <= (isAboutMonths(condition) ? MAX_DAYS_AFTER_MONTH : MAX_DAYS_OF_DELAY))
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
   }

@@ -266,11 +266,10 @@ public final class QueryTables {
       Reference found =
           scope.tables.stream()
               .filter(table -> table.name.isWildcard() || !use.token.is("_TABLE_SUFFIX"))
-              .filter(
-                  table ->
-                      qualifier == null
-                          || qualifier.equals(key(table.alias))
-                          || qualifier.equals(key(table.name.toString())))
+              .filter(table ->
+                  qualifier == null
+                      || qualifier.equals(key(table.alias))
+                      || qualifier.equals(key(table.name.toString())))
               .min(Comparator.comparing(table -> !isPartitioned.test(table.name)))
               .orElse(null);
       if (found != null) {

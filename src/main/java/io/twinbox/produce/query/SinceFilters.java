@@ -29,12 +29,11 @@ final class SinceFilters {
         .forEach(branch -> found.putAll("", of(branch).values()));
     select
         .sources()
-        .forEach(
-            (alias, source) -> {
-              if (source != null && !onlyFindsIds(select, alias, source)) {
-                found.putAll(alias, of(source).values());
-              }
-            });
+        .forEach((alias, source) -> {
+          if (source != null && !onlyFindsIds(select, alias, source)) {
+            found.putAll(alias, of(source).values());
+          }
+        });
     for (String clause : List.of("FROM", "WHERE")) {
       for (Condition condition : Condition.in(select, select.clause(clause))) {
         if (has(condition.uses(), SINCE) && !Use.columns(condition.uses()).isEmpty()) {
@@ -57,10 +56,9 @@ final class SinceFilters {
         && aggregates(source)
         && sums(outer.clause("SELECT"))
             .flatMap(sum -> names(sum.inside()))
-            .noneMatch(
-                name ->
-                    name.qualifier().equals(alias)
-                        || (name.qualifier().isEmpty() && columns.contains(name.name())));
+            .noneMatch(name ->
+                name.qualifier().equals(alias)
+                    || (name.qualifier().isEmpty() && columns.contains(name.name())));
   }
 
   private static Stream<Token> sums(List<Token> tokens) {
@@ -75,10 +73,9 @@ final class SinceFilters {
     return !select.clause("GROUP").isEmpty()
         || (only != null && aggregates(only))
         || select.clause("SELECT").stream()
-            .anyMatch(
-                token ->
-                    token.is("DISTINCT")
-                        ? !hasWholeRows
-                        : token.is(AGGREGATE) && token.inside() != null);
+            .anyMatch(token ->
+                token.is("DISTINCT")
+                    ? !hasWholeRows
+                    : token.is(AGGREGATE) && token.inside() != null);
   }
 }

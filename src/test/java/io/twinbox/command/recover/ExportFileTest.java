@@ -91,13 +91,12 @@ class ExportFileTest {
             "Line 1 .* one column.*",
             "E1,ok\nE2,secret é",
             "Line 2 .* UTF-8.*")
-        .forEach(
-            (file, message) ->
-                assertThatIllegalArgumentException()
-                    .as(file)
-                    .isThrownBy(() -> read(file, ISO_8859_1))
-                    .withMessageMatching(message)
-                    .withMessageNotContaining("secret"));
+        .forEach((file, message) ->
+            assertThatIllegalArgumentException()
+                .as(file)
+                .isThrownBy(() -> read(file, ISO_8859_1))
+                .withMessageMatching(message)
+                .withMessageNotContaining("secret"));
   }
 
   @Test

@@ -129,12 +129,11 @@ class GivenRowsTest {
     // Use an empty table, to prove that the read is detected even if BigQuery bills no bytes.
     BIG_QUERY.createTable("shop", "real", "[{\"name\": \"id\", \"type\": \"STRING\"}]");
 
-    assertThatThrownBy(
-            () ->
-                payloads(
-                    "SELECT id AS event_key, id AS payload, @since AS watermark FROM shop.real"
-                        + " WHERE @until > @since",
-                    NO_ORDERS))
+    assertThatThrownBy(() ->
+            payloads(
+                "SELECT id AS event_key, id AS payload, @since AS watermark FROM shop.real"
+                    + " WHERE @until > @since",
+                NO_ORDERS))
         .hasMessage("query.sql reads a table that `given` does not have: shop.real");
   }
 

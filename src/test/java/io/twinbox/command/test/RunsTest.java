@@ -181,12 +181,8 @@ class RunsTest {
 
     assertThat(results)
         .hasSize(2)
-        .allSatisfy(
-            result ->
-                assertThat(result.mistakes())
-                    .singleElement()
-                    .asString()
-                    .contains("gives a new event"));
+        .allSatisfy(result ->
+            assertThat(result.mistakes()).singleElement().asString().contains("gives a new event"));
   }
 
   @Test
@@ -265,9 +261,8 @@ class RunsTest {
     String query = ROWS.formatted(key);
 
     assertThat(run(query, WITH_AND_WITHOUT_RUNS))
-        .allSatisfy(
-            result ->
-                assertThat(result.mistakes().get(0)).contains("produce rejects a row", reason));
+        .allSatisfy(result ->
+            assertThat(result.mistakes().get(0)).contains("produce rejects a row", reason));
   }
 
   @Test
@@ -290,8 +285,7 @@ class RunsTest {
 
     assertThat(run(ROWS.formatted("id"), tests))
         .hasSize(2)
-        .allSatisfy(
-            result ->
-                assertThat(result.mistakes()).asString().contains("`lines` has no field `skuu`"));
+        .allSatisfy(result ->
+            assertThat(result.mistakes()).asString().contains("`lines` has no field `skuu`"));
   }
 }

@@ -144,12 +144,11 @@ class AtMostOnceTest extends TwinboxTest {
     // accepted.
     eventually()
         .ignoreExceptions()
-        .until(
-            () ->
-                operate("call-resend", Map.of("id", "a", "refusal", "unusable"))
-                    .get(0)
-                    .get("requested")
-                    .equals(1L));
+        .until(() ->
+            operate("call-resend", Map.of("id", "a", "refusal", "unusable"))
+                .get(0)
+                .get("requested")
+                .equals(1L));
 
     assertThat(awaitResponses(1)).containsExactly("sent");
     assertThat(service.requests()).hasSize(2);
@@ -203,11 +202,10 @@ class AtMostOnceTest extends TwinboxTest {
   @Test
   void aSuccessfulRequestIsRecordedBeforeTheNextRequestInCaseTheProcessDies() {
     List<Long> recorded = new CopyOnWriteArrayList<>();
-    service.answerWith(
-        request -> {
-          recorded.add(count("transactional_inbox_call WHERE partly_done"));
-          return new Answer(200, "sent");
-        });
+    service.answerWith(request -> {
+      recorded.add(count("transactional_inbox_call WHERE partly_done"));
+      return new Answer(200, "sent");
+    });
     publish("{}", Map.of("outbox_id", "first", "copy", "yes"));
     awaitResponses(1);
     assertThat(recorded).containsExactly(0L, 1L);

@@ -46,12 +46,11 @@ public final class CallBenchmark extends TwinboxTest {
       Duration server = serverCpu();
       for (int i = 0; i < messages; i += 500) {
         publish(
-            Stream.generate(
-                    () ->
-                        message(
-                            "{\"invoice_id\": \"INV\", \"total\": \"119.00\"}",
-                            Map.of("outbox_id", UUID.randomUUID().toString()),
-                            ""))
+            Stream.generate(() ->
+                    message(
+                        "{\"invoice_id\": \"INV\", \"total\": \"119.00\"}",
+                        Map.of("outbox_id", UUID.randomUUID().toString()),
+                        ""))
                 .limit(500)
                 .toList());
       }

@@ -138,12 +138,11 @@ class CallProcessTest extends TwinboxTest {
         Files.readString(topicDir.resolve("call.camel.yaml")).replace("Bearer", "Basic"));
     AtomicInteger published = new AtomicInteger(20);
     eventually()
-        .until(
-            () -> {
-              publish(List.of(invoice("INV-" + published.incrementAndGet(), BigDecimal.TEN)));
-              return provider.requests().stream()
-                  .anyMatch(request -> request.headers().get("authorization").startsWith("Basic"));
-            });
+        .until(() -> {
+          publish(List.of(invoice("INV-" + published.incrementAndGet(), BigDecimal.TEN)));
+          return provider.requests().stream()
+              .anyMatch(request -> request.headers().get("authorization").startsWith("Basic"));
+        });
 
     eventually().until(() -> count("charge") == published.get() && backlog() == 0);
     assertThat(provider.charges()).hasSize(published.get());

@@ -29,10 +29,9 @@ class CallPropertiesTest {
   @ValueSource(strings = {"23", "59s", "-1h"})
   void theRepeatCallSettingMustBeZeroOrAtLeastOneMinute(String value) {
     repeatCall(value)
-        .run(
-            context ->
-                assertThat(context.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("must be 0s or at least a minute"));
+        .run(context ->
+            assertThat(context.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("must be 0s or at least a minute"));
   }
 }

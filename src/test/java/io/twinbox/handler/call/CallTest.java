@@ -239,12 +239,11 @@ class CallTest extends TwinboxTest {
     jdbc.execute(
         "SELECT inbox_discard(array_agg(id), 'test') FROM inbox_message WHERE state = 'held back'");
     eventually()
-        .until(
-            () -> {
-              jdbc.update(
-                  "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE attempts = 0");
-              return count("charge") == 304;
-            });
+        .until(() -> {
+          jdbc.update(
+              "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE attempts = 0");
+          return count("charge") == 304;
+        });
     awaitCharges(304);
   }
 
@@ -385,11 +384,10 @@ class CallTest extends TwinboxTest {
   @Test
   void theCallsOfAnOrderingKeyAreMadeInTheirOrder() {
     AtomicInteger failures = new AtomicInteger(2);
-    provider.answerWith(
-        request ->
-            request.key().equals("INV-13") && failures.getAndDecrement() > 0
-                ? new Answer(503, "")
-                : null);
+    provider.answerWith(request ->
+        request.key().equals("INV-13") && failures.getAndDecrement() > 0
+            ? new Answer(503, "")
+            : null);
     IntStream.range(10, 40).forEach(i -> invoice("INV-" + i, "customer"));
 
     awaitCharges(30);

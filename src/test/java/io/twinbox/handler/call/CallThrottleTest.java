@@ -272,9 +272,8 @@ class CallThrottleTest {
   void aHostThatFailsDelaysNoOtherHost(int status, int retryAfter) {
     throttle.expectSeveralHosts(true);
 
-    assertThatThrownBy(
-            () ->
-                IntStream.range(0, 10).forEach(i -> fails("event " + i, null, status, retryAfter)))
+    assertThatThrownBy(() ->
+            IntStream.range(0, 10).forEach(i -> fails("event " + i, null, status, retryAfter)))
         .hasMessageContaining("postponed", host)
         .isInstanceOfSatisfying(
             RetryException.class,

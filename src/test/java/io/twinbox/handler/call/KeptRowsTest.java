@@ -129,17 +129,16 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   private void listShrinksAfterBFails() {
-    provider.answerWith(
-        request -> {
-          if (request.path().equals("/open")) {
-            return new Answer(200, transfers().isEmpty() ? "A,B" : "B");
-          }
-          if (transfers().size() != 2) {
-            return null;
-          }
-          jdbc.execute("UPDATE seller SET cents = 1");
-          return new Answer(503, "");
-        });
+    provider.answerWith(request -> {
+      if (request.path().equals("/open")) {
+        return new Answer(200, transfers().isEmpty() ? "A,B" : "B");
+      }
+      if (transfers().size() != 2) {
+        return null;
+      }
+      jdbc.execute("UPDATE seller SET cents = 1");
+      return new Answer(503, "");
+    });
   }
 
   @Test
@@ -170,13 +169,12 @@ class KeptRowsTest extends TwinboxTest {
 
   @Test
   void aRequestThatMayHaveSucceededIsRetriedUnchangedEvenIfTheDatabaseRowChanges() {
-    provider.answerWith(
-        request ->
-            switch (transfers().size()) {
-              case 1 -> new Answer(503, "");
-              case 2 -> new Answer(400, "");
-              default -> null;
-            });
+    provider.answerWith(request ->
+        switch (transfers().size()) {
+          case 1 -> new Answer(503, "");
+          case 2 -> new Answer(400, "");
+          default -> null;
+        });
     send("transfer");
     deadLetter();
 

@@ -16,13 +16,13 @@ class KeySuffixTest {
       delimiter = '|',
       textBlock =
           """
-      /pay        | SEND                                                                         | /pay
-      /pay        | {choice: {when: [{constant: true, steps: [SEND]}], otherwise: {steps: [SEND]}}} | /pay
-      /pay        | SEND, {filter: {constant: true, steps: [SEND]}}                              |
-      /pay        | {split: {constant: a, steps: [SEND]}}                                        |
-      /pay        | {setHeader: {name: Idempotency-Key, constant: other}}, SEND                  |
-      /${body[n]} | SEND                                                                         |
-      """)
+          /pay        | SEND                                                                         | /pay
+          /pay        | {choice: {when: [{constant: true, steps: [SEND]}], otherwise: {steps: [SEND]}}} | /pay
+          /pay        | SEND, {filter: {constant: true, steps: [SEND]}}                              |
+          /pay        | {split: {constant: a, steps: [SEND]}}                                        |
+          /pay        | {setHeader: {name: Idempotency-Key, constant: other}}, SEND                  |
+          /${body[n]} | SEND                                                                         |
+          """)
   void aConstantSuffixThatARouteAppendsToTheIdempotencyKeyIsDetected(
       String suffix, String steps, String expected) throws Exception {
     assertThat(

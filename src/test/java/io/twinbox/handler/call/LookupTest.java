@@ -107,13 +107,12 @@ class LookupTest extends TwinboxTest {
 
   @Test
   void aCallRetriedAfterALostResponseReusesTheSqlResultsOfItsFirstAttempt() {
-    provider.answerWith(
-        request -> {
-          boolean first = provider.requests().size() == 1;
-          provider.loseAnswers(first ? 1 : 0);
-          jdbc.execute("UPDATE debt SET card = 'amex', total = 5");
-          return null;
-        });
+    provider.answerWith(request -> {
+      boolean first = provider.requests().size() == 1;
+      provider.loseAnswers(first ? 1 : 0);
+      jdbc.execute("UPDATE debt SET card = 'amex', total = 5");
+      return null;
+    });
     collect();
 
     awaitEffect("{\"id\": \"charge-1\"}");

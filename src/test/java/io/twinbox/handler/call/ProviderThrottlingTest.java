@@ -67,11 +67,8 @@ class ProviderThrottlingTest extends TwinboxTest {
 
   @Test
   void messagesThatFailBecauseOfARevokedApiKeySucceedOnceTheKeyIsReplaced() {
-    provider.answerWith(
-        request ->
-            request.headers().get("authorization").endsWith("revoked")
-                ? new Answer(403, "")
-                : null);
+    provider.answerWith(request ->
+        request.headers().get("authorization").endsWith("revoked") ? new Answer(403, "") : null);
     ConfigurableApplicationContext pod = consume("revoked");
     invoices("INV-", 500, "");
     eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures > 1") >= 10);

@@ -46,15 +46,14 @@ class ExactJsonTest extends TwinboxTest {
               - unmarshal: {json: {useList: true}}
         """
             + STEPS.stream()
-                .map(
-                    step ->
-                        """
-                        - setBody: {variable: payload}
-                        - STEP
-                        - to: sql:INSERT INTO booked VALUES (:#amount)
-                        """
-                            .replace("STEP", step)
-                            .indent(6))
+                .map(step ->
+                    """
+                    - setBody: {variable: payload}
+                    - STEP
+                    - to: sql:INSERT INTO booked VALUES (:#amount)
+                    """
+                        .replace("STEP", step)
+                        .indent(6))
                 .collect(Collectors.joining()));
     String payload = "{\"amount\": " + AMOUNT + "}";
     topicFile(

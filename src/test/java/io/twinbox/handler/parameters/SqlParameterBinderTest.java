@@ -111,19 +111,18 @@ class SqlParameterBinderTest {
       throws Exception {
     return Files.readAllLines(Path.of("src/test/resources/parameter-types.txt")).stream()
         .filter(line -> !line.isBlank() && !line.startsWith("--"))
-        .map(
-            line ->
-                DynamicTest.dynamicTest(
-                    line,
-                    () -> {
-                      String[] columns = line.split(" +\\| +");
-                      String result = run(columns[0], columns[1]);
-                      if (columns[2].startsWith("! ")) {
-                        assertThat(result).startsWith("! ").contains(columns[2].substring(2));
-                      } else {
-                        assertThat(result).isEqualTo(columns[2]);
-                      }
-                    }));
+        .map(line ->
+            DynamicTest.dynamicTest(
+                line,
+                () -> {
+                  String[] columns = line.split(" +\\| +");
+                  String result = run(columns[0], columns[1]);
+                  if (columns[2].startsWith("! ")) {
+                    assertThat(result).startsWith("! ").contains(columns[2].substring(2));
+                  } else {
+                    assertThat(result).isEqualTo(columns[2]);
+                  }
+                }));
   }
 
   @Test
@@ -315,11 +314,10 @@ class SqlParameterBinderTest {
               statement.replaceFirst("^(\\w+) = .*", "UPDATE t SET $0 RETURNING CAST($1 AS text)"));
     }
     new TransactionTemplate(new JdbcTransactionManager(database))
-        .executeWithoutResult(
-            transaction -> {
-              transaction.setRollbackOnly();
-              handler.send("direct:" + route, exchange);
-            });
+        .executeWithoutResult(transaction -> {
+          transaction.setRollbackOnly();
+          handler.send("direct:" + route, exchange);
+        });
     if (exchange.getException() != null) {
       return "! " + Causes.describe(exchange.getException());
     }

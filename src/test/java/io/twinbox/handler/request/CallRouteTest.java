@@ -131,15 +131,14 @@ class CallRouteTest extends CallRouteFixture {
   @Test
   void aFailureCarriesTheDelayFromTheRetryAfterHeader() {
     Map.of("60", 60_000L, "1.5", 1_500L, "soon", 0L, "Sun, 06 Nov 1994 08:49:37 GMT", 0L)
-        .forEach(
-            (header, millis) -> {
-              provider.answerWith(request -> new Answer(429, "", Map.of("Retry-After", header)));
-              for (String steps : List.of(CHARGE, CHARGE + "?throwExceptionOnFailure=false")) {
-                assertThat(failure(steps))
-                    .returns(429, CallException::status)
-                    .returns(millis, failure -> failure.retryAfter().toMillis());
-              }
-            });
+        .forEach((header, millis) -> {
+          provider.answerWith(request -> new Answer(429, "", Map.of("Retry-After", header)));
+          for (String steps : List.of(CHARGE, CHARGE + "?throwExceptionOnFailure=false")) {
+            assertThat(failure(steps))
+                .returns(429, CallException::status)
+                .returns(millis, failure -> failure.retryAfter().toMillis());
+          }
+        });
     provider.answerWith(
         request -> new Answer(503, "", Map.of("Retry-After", "Fri, 01 Jan 2100 00:00:00 GMT")));
     assertThat(failure(CHARGE).retryAfter().toHours()).isOne();
@@ -253,13 +252,12 @@ class CallRouteTest extends CallRouteFixture {
         await()
             .atMost(Patience.LIMIT)
             .ignoreExceptions()
-            .until(
-                () -> {
-                  if (!failure.isDone()) {
-                    client.getOutputStream().write(' ');
-                  }
-                  return failure.isDone();
-                });
+            .until(() -> {
+              if (!failure.isDone()) {
+                client.getOutputStream().write(' ');
+              }
+              return failure.isDone();
+            });
       }
       assertThat(failure.join())
           .returns(true, CallException::isOutage)
@@ -283,9 +281,8 @@ class CallRouteTest extends CallRouteFixture {
   @Test
   void concurrentCallsThatEachFetchAnOauth2TokenDoNotRunOutOfHttpConnections() {
     load(CHARGE + oauth2().replace("=true", "=false"));
-    provider.answerWith(
-        request ->
-            request.path().equals("/token") ? new Answer(200, "{\"access_token\": \"t\"}") : null);
+    provider.answerWith(request ->
+        request.path().equals("/token") ? new Answer(200, "{\"access_token\": \"t\"}") : null);
     provider.hold();
     ExecutorService threads = Executors.newFixedThreadPool(64);
     List<CompletableFuture<String>> calls =
@@ -340,23 +337,21 @@ class CallRouteTest extends CallRouteFixture {
   void allCallsAndPathsShareOneOauth2TokenUntilItIsRevoked() {
     AtomicInteger issued = new AtomicInteger();
     AtomicInteger valid = new AtomicInteger(1);
-    provider.answerWith(
-        request ->
-            request.path().equals("/token")
-                ? new Answer(200, "{\"access_token\": \"%d\"}".formatted(issued.incrementAndGet()))
-                : request.headers().get("authorization").equals("Bearer " + valid)
-                    ? null
-                    : new Answer(401, "{}"));
+    provider.answerWith(request ->
+        request.path().equals("/token")
+            ? new Answer(200, "{\"access_token\": \"%d\"}".formatted(issued.incrementAndGet()))
+            : request.headers().get("authorization").equals("Bearer " + valid)
+                ? null
+                : new Answer(401, "{}"));
     load(
         "- setHeader: {name: CamelHttpPath, simple: '/${header.Idempotency-Key}'}\n"
             + CHARGE
             + oauth2()
             + "&oauth2Scope=all");
     IntStream.range(0, 40)
-        .mapToObj(
-            i ->
-                CompletableFuture.supplyAsync(
-                    () -> run("K" + i, Map.of(), false), call -> new Thread(call).start()))
+        .mapToObj(i ->
+            CompletableFuture.supplyAsync(
+                () -> run("K" + i, Map.of(), false), call -> new Thread(call).start()))
         .toList()
         .forEach(CompletableFuture::join);
     assertThat(issued).hasValue(1);
@@ -425,15 +420,14 @@ class CallRouteTest extends CallRouteFixture {
 
   @Test
   void theErrorForARefusedRequestHasTheErrorCodesButNoPersonalData() {
-    provider.answerWith(
-        request ->
-            new Answer(
-                402,
-                """
-                {"error": {"type": "card_error", "decline_code": "insufficient_funds", "code": 4711,
-                 "message": "Card 4111 1111 of Ada Lovelace", "reason": "Ada has no money",
-                 "address": {"postal_code": "10115"}}}\
-                """));
+    provider.answerWith(request ->
+        new Answer(
+            402,
+            """
+            {"error": {"type": "card_error", "decline_code": "insufficient_funds", "code": 4711,
+             "message": "Card 4111 1111 of Ada Lovelace", "reason": "Ada has no money",
+             "address": {"postal_code": "10115"}}}\
+            """));
     assertThat(failure(CHARGE + "?key=secret"))
         .returns(false, CallException::isOutage)
         .returns(false, CallException::mayHaveBeenMade)

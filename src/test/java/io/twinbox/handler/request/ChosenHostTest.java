@@ -36,9 +36,8 @@ class ChosenHostTest extends CallRouteFixture {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       closed = String.valueOf(socket.getLocalPort());
     }
-    provider.answerWith(
-        request ->
-            new Answer(status, "", header == null ? Map.of() : Map.of(header, "Basic realm=a")));
+    provider.answerWith(request ->
+        new Answer(status, "", header == null ? Map.of() : Map.of(header, "Basic realm=a")));
     String steps =
         "- setHeader: {name: CamelHttpUri, simple: '%s'}\n- to: PROVIDER?%s"
             .formatted(url, Objects.toString(options, ""))

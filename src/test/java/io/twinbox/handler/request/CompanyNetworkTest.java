@@ -81,10 +81,8 @@ class CompanyNetworkTest extends TwinboxTest {
               .ready()) {
         publish("{}", Map.of("outbox_id", "1"));
         eventually()
-            .untilAsserted(
-                () ->
-                    assertThat(pod.output())
-                        .contains("uses up no attempt", "The proxy answered 403"));
+            .untilAsserted(() ->
+                assertThat(pod.output()).contains("uses up no attempt", "The proxy answered 403"));
 
         proxyIsOpen = true;
 

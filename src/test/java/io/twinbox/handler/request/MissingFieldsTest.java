@@ -63,15 +63,15 @@ class MissingFieldsTest extends CallRouteFixture {
     call(
         PARSE
             + """
-        - log: ${body[x]}
-        - filter: {simple: "${body[x]} != null", steps: [setBody: {simple: "${body[x]}"}]}
-        - setHeader: {name: X-A, simple: "${body[x]} ?: 'none'"}
-        - setHeader: {name: X-B, simple: "${iif(${body[x]} != null, ${body[x]}, none)}"}
-        - setHeader: {name: CamelHttpPath, simple: "/${optional(${body[name]})}${optional(${body[x][y]})}"}
-        - to: PROVIDER
-        - unmarshal: {json: {}}
-        - setBody: {simple: "${body[x]}"}
-        """,
+            - log: ${body[x]}
+            - filter: {simple: "${body[x]} != null", steps: [setBody: {simple: "${body[x]}"}]}
+            - setHeader: {name: X-A, simple: "${body[x]} ?: 'none'"}
+            - setHeader: {name: X-B, simple: "${iif(${body[x]} != null, ${body[x]}, none)}"}
+            - setHeader: {name: CamelHttpPath, simple: "/${optional(${body[name]})}${optional(${body[x][y]})}"}
+            - to: PROVIDER
+            - unmarshal: {json: {}}
+            - setBody: {simple: "${body[x]}"}
+            """,
         Map.of());
 
     assertThat(request().path()).isEqualTo("/A%20&%20B");

@@ -223,16 +223,14 @@ class RandomSecretsTest extends CallRouteFixture {
     provider.reset();
     // Make the mock provider close each connection. Every secret gets a new HTTP client, and their
     // idle connections would otherwise exceed the provider's limit.
-    provider.answerWith(
-        request ->
-            request.path().endsWith("/proxied")
-                    && !request.headers().containsKey("proxy-authorization")
-                ? new Answer(
-                    407, "{}", Map.of("Proxy-Authenticate", "Basic realm=a", "Connection", "close"))
-                : new Answer(
-                    200,
-                    "{\"access_token\": \"t\", \"expires_in\": 0}",
-                    Map.of("Connection", "close")));
+    provider.answerWith(request ->
+        request.path().endsWith("/proxied") && !request.headers().containsKey("proxy-authorization")
+            ? new Answer(
+                407, "{}", Map.of("Proxy-Authenticate", "Basic realm=a", "Connection", "close"))
+            : new Answer(
+                200,
+                "{\"access_token\": \"t\", \"expires_in\": 0}",
+                Map.of("Connection", "close")));
     String port = String.valueOf(URI.create(provider.url()).getPort());
     return catchThrowable(
         () -> call(steps.replace("PORT", port).replace("FOLDER", topicDir.toString()), Map.of()));

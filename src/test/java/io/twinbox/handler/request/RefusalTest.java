@@ -85,14 +85,13 @@ class RefusalTest extends CallRouteFixture {
 
   @Test
   void credentialsThatTheHttpClientAddsAreHidden() {
-    provider.answerWith(
-        request ->
-            request.path().equals("/token")
-                ? new Answer(200, "{\"access_token\": \"%s\"}".formatted(TOKEN))
-                : new Answer(
-                    request.headers().containsKey("authorization") ? 422 : 401,
-                    "Got " + request.headers().get("authorization"),
-                    Map.of("WWW-Authenticate", "Basic realm=shop")));
+    provider.answerWith(request ->
+        request.path().equals("/token")
+            ? new Answer(200, "{\"access_token\": \"%s\"}".formatted(TOKEN))
+            : new Answer(
+                request.headers().containsKey("authorization") ? 422 : 401,
+                "Got " + request.headers().get("authorization"),
+                Map.of("WWW-Authenticate", "Basic realm=shop")));
 
     assertThat(failure(CHARGE + OAUTH).status()).isEqualTo(422);
     assertThat(sequence.refusal()).endsWith("Got Bearer (hidden)");

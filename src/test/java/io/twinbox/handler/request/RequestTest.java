@@ -137,14 +137,13 @@ class RequestTest extends CallRouteFixture {
             "500, \"JPY\"", "500",
             "1.005, \"KWD\"", "1005",
             "92233720368547758.07, \"EUR\"", "9223372036854775807")
-        .forEach(
-            (arguments, units) -> {
-              provider.reset();
-              payload = "[" + arguments + "]";
-              provider.answerWith(request -> new Answer(200, "ok"));
-              run();
-              assertThat(request().body()).isEqualTo(units + " units");
-            });
+        .forEach((arguments, units) -> {
+          provider.reset();
+          payload = "[" + arguments + "]";
+          provider.answerWith(request -> new Answer(200, "ok"));
+          run();
+          assertThat(request().body()).isEqualTo(units + " units");
+        });
     for (String arguments :
         List.of(
             "0.995, \"EUR\"",
@@ -338,15 +337,14 @@ class RequestTest extends CallRouteFixture {
   void nothingOfARequestOrItsResponseLeaksIntoTheNext() {
     allowSharedKeys();
     payload = "{\"total\": 1}";
-    provider.answerWith(
-        request ->
-            new Answer(
-                200,
-                "{\"id\": \"cus_1\"}",
-                Map.of(
-                    "Content-Type", "text/plain; charset=ISO-8859-1",
-                    "X-Version", "theirs",
-                    "X-Session", "s1")));
+    provider.answerWith(request ->
+        new Answer(
+            200,
+            "{\"id\": \"cus_1\"}",
+            Map.of(
+                "Content-Type", "text/plain; charset=ISO-8859-1",
+                "X-Version", "theirs",
+                "X-Session", "s1")));
     call(
         FORM
             + """

@@ -42,7 +42,8 @@ class TextStaysTextTest extends CallRouteFixture {
           ${properties:provider.key} $simple{properties:provider.key} ${body} ${provider.key} ${ #{1+1} \
           #1001 #dataSource #bean:dataSource #type:javax.sql.DataSource #class:java.util.Date \
           global:a route:b ref:dataSource resource:classpath:application.properties RAW(a) \
-          :#text :?text ' " \\ \\n ; -- /* $1 $$ % %41 & + ? ?: ~> , ( ) [ ] { } null ü 株"""
+          :#text :?text ' " \\ \\n ; -- /* $1 $$ % %41 & + ? ?: ~> , ( ) [ ] { } null ü 株\
+          """
               .split(" "));
 
   /** Steps that put the text into the variable `out`, from the body's field or the attribute. */

@@ -46,13 +46,12 @@ class CsvFileTest {
     return new CsvFile(Files.write(folder.resolve("a.b.csv"), content), COLUMNS, notes::add)
         .rows().stream()
             .map(SourceTables.Row::values)
-            .map(
-                row ->
-                    "%s %s %s"
-                        .formatted(
-                            row.get("order_id").asText(),
-                            row.get("amount").asText(),
-                            row.get("at").asText()))
+            .map(row ->
+                "%s %s %s"
+                    .formatted(
+                        row.get("order_id").asText(),
+                        row.get("amount").asText(),
+                        row.get("at").asText()))
             .toList();
   }
 

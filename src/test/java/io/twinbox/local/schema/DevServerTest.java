@@ -208,10 +208,8 @@ class DevServerTest extends ProjectWithSchema {
 
   @Test
   void aServerThatCannotBeReachedIsReportedWithoutItsPassword() {
-    assertThatThrownBy(
-            () ->
-                new ThrowawayServer(
-                    "postgresql://nobody:secret@127.0.0.1:" + postgres.port(), true))
+    assertThatThrownBy(() ->
+            new ThrowawayServer("postgresql://nobody:secret@127.0.0.1:" + postgres.port(), true))
         .hasMessageContaining("Cannot connect to the --dev-server")
         .hasMessageNotContaining("secret");
   }

@@ -52,9 +52,8 @@ class QueryCheckTest {
                 .filter(line -> lines.get(line - 1).contains(" -- "))
                 .boxed()
                 .toList());
-    mistakes.forEach(
-        mistake ->
-            assertThat(mistake.problem()).contains(lines.get(mistake.line() - 1).split(" -- ")[1]));
+    mistakes.forEach(mistake ->
+        assertThat(mistake.problem()).contains(lines.get(mistake.line() - 1).split(" -- ")[1]));
   }
 
   @ParameterizedTest
