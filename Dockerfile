@@ -1,6 +1,6 @@
 # One image for every route set; TWINBOX_ROUTES selects what a process runs. Build the jar first: mvn package -DskipTests
-#   docker build --pull --build-arg BASE=eclipse-temurin:21-jre-noble@sha256:... -t twinbox .
-# BASE is any image with `java`, 17 or newer, on the path. Pin it by digest: tags move.
+#   docker build --pull --build-arg BASE=eclipse-temurin:25-jre-noble@sha256:... -t twinbox .
+# BASE is any image with `java`, 25 or newer, on the path. Pin it by digest: tags move.
 ARG BASE
 
 # Separate layers, because the libraries change less often than the program.
@@ -33,6 +33,6 @@ USER 10001:10001
 # To change these Java options, set JDK_JAVA_OPTIONS yourself. JAVA_TOOL_OPTIONS can add options, but not override these.
 # -XX:-UseBASE64Intrinsics avoids CVE-2026-114938 if the base image lacks the fix.
 ENV TWINBOX_TOPIC_DIR=/etc/twinbox/topic \
-    JDK_JAVA_OPTIONS="-XX:SharedArchiveFile=/opt/twinbox/twinbox.jsa -Xlog:cds=off -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:-UseBASE64Intrinsics"
+    JDK_JAVA_OPTIONS="-XX:SharedArchiveFile=/opt/twinbox/twinbox.jsa -Xlog:cds=off -Xlog:aot=off --sun-misc-unsafe-memory-access=allow -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:-UseBASE64Intrinsics"
 EXPOSE 8080
 ENTRYPOINT ["java", "-jar", "/opt/twinbox/twinbox.jar"]

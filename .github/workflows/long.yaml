@@ -13,12 +13,3 @@ jobs:
         ["source .ci/tools.sh && mvn --batch-mode --no-transfer-progress -Plong verify -Dgroups=upgrade",
         "source .ci/tools.sh && mvn --batch-mode --no-transfer-progress -Plong verify -Dgroups=simulation",
         "source .ci/tools.sh && mvn --batch-mode --no-transfer-progress -Plong verify -DexcludedGroups=upgrade,simulation"]
-  java:
-    strategy:
-      fail-fast: false
-      matrix:
-        java: ['21', '25']
-    uses: ./.github/workflows/test.yaml
-    with:
-      java: ${{ matrix.java }}
-      commands: '["source .ci/tools.sh && mvn --batch-mode --no-transfer-progress verify -DexcludedGroups=long"]'

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - uses: docker/setup-qemu-action@v4
       - uses: docker/setup-buildx-action@v4
       - run: .ci/release build "$GITHUB_REF_NAME"

@@ -8,9 +8,6 @@ on:
       commands:
         description: A JSON list of commands that replace the usual ones
         type: string
-      java:
-        description: A version of Java that replaces 17
-        type: string
 permissions:
   contents: read
 jobs:
@@ -31,8 +28,11 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ inputs.java || '17' }}
+          java-version: 25
           cache: maven
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
       - name: Let Chromium use its sandbox
         run: sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
@@ -41,7 +41,7 @@ jobs:
       - if: ${{ failure() }}
         uses: actions/upload-artifact@v7
         with:
-          name: reports-java${{ inputs.java || '17' }}-${{ strategy.job-index }}
+          name: reports-${{ strategy.job-index }}
           path: |
             target/*-reports
             target/processes

@@ -36,7 +36,7 @@
           <tokenfilter>
             <containsregex pattern="^([^@@# ]+|@@lambda-proxy .*)( id: \d+)?$" replace="\1"/>
           </tokenfilter>
-          <!-- Java 17 crashes if a line is repeated -->
+          <!-- The commands load many of the same classes -->
           <sortfilter reverse="true"/>
           <uniqfilter/>
         </filterchain>

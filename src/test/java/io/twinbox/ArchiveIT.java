@@ -136,7 +136,7 @@ class ArchiveIT {
   void withoutASuitableJavaTheLauncherSaysWhatToInstall() throws IOException {
     assertThat(run(127, "JAVA_HOME=/none twinbox"))
         .contains(
-            "needs Java 17", "/none/bin/java (from JAVA_HOME) is not installed", "apt install");
+            "needs Java 25", "/none/bin/java (from JAVA_HOME) is not installed", "apt install");
     assertThat(
             run(
                 127,

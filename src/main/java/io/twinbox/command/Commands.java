@@ -1,8 +1,5 @@
 package io.twinbox.command;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.Help;
 import io.twinbox.command.cli.Input;
@@ -27,8 +24,6 @@ import io.twinbox.serve.StartLog;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -113,11 +108,6 @@ public final class Commands {
     logging.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.OFF);
     try {
       CommandLine line = line(environment, application, local);
-      // Without a locale, Java 17 would print a question mark for each letter that ASCII lacks.
-      if (Charset.defaultCharset().equals(US_ASCII)) {
-        line.setOut(new PrintWriter(System.out, true, UTF_8));
-        line.setErr(new PrintWriter(System.err, true, UTF_8));
-      }
       int exitCode = line.execute(arguments);
       if ((line.getOut().checkError() || System.out.checkError()) && writesToFile()) {
         System.err.println(

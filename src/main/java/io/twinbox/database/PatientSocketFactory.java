@@ -67,7 +67,7 @@ public final class PatientSocketFactory extends SocketFactory {
     Socket socket = new PatientSocket();
     socket.setSoTimeout(0);
     for (Map.Entry<SocketOption<Integer>, Integer> option : KEEP_ALIVE.entrySet()) {
-      // Skip unsupported keep-alive options: on Windows, they require Java 21.
+      // Not every operating system has these options.
       if (socket.supportedOptions().contains(option.getKey())) {
         socket.setOption(option.getKey(), option.getValue());
       }

@@ -19,7 +19,7 @@ class JavaAdvisory implements ApplicationListener<WebServerInitializedEvent> {
 
   /** The first fixed version of each release. The releases between them have no fix. */
   private static final List<Version> FIXED =
-      Stream.of("17.0.21.1", "21.0.13.1", "25.0.5.1", "27.0.1.1").map(Version::parse).toList();
+      Stream.of("25.0.5.1", "27.0.1.1").map(Version::parse).toList();
 
   @Override
   public void onApplicationEvent(WebServerInitializedEvent started) {

@@ -2,8 +2,6 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Validates the routes that users copy from us against Camel's YAML schema, as editors do. */
 @Tag("slow")
@@ -33,7 +33,7 @@ class CamelSchemaTest {
   private final JsonNode json;
   private final Schema schema;
 
-  CamelSchemaTest() throws IOException {
+  CamelSchemaTest() {
     json = JSON.readTree(getClass().getResourceAsStream("/schema/camelYamlDsl.json"));
     schema = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_4).getSchema(json);
   }

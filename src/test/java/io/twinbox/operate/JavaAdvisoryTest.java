@@ -14,22 +14,17 @@ class JavaAdvisoryTest {
 
   @ParameterizedTest
   @CsvSource({
-    "17.0.15+6-Debian-1deb12u1, , , true",
-    "17.0.21+9, , , true",
-    "17.0.21.1+2, , , false",
-    "17.0.22+7, , , false",
-    "21.0.13+11-LTS, , , true",
-    "21.0.13.1+2-LTS, , , false",
-    "21.0.13.1.2+1, , , false",
-    "24.0.2+12, , , true",
     "25.0.5+9-LTS, , , true",
     "25.0.5.1+2-LTS, , , false",
+    "25.0.5.1.2+1, , , false",
+    "25.0.6+7, , , false",
+    "26.0.2+10, , , true",
     "27.0.1+8, , , true",
     "28+30, , , false",
-    "21.0.13+11, -XX:-UseBASE64Intrinsics, , false",
-    "21.0.13+11, , 127.0.0.1, false",
-    "21.0.13+11, , ::1, false",
-    "21.0.13+11, , 0.0.0.0, true"
+    "25.0.5+9, -XX:-UseBASE64Intrinsics, , false",
+    "25.0.5+9, , 127.0.0.1, false",
+    "25.0.5+9, , ::1, false",
+    "25.0.5+9, , 0.0.0.0, true"
   })
   void aJavaWithoutTheFixIsExposedBeyondLoopbackUnlessItHasTheOption(
       String version, String option, String address, boolean isExposed) {

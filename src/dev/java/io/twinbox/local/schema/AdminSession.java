@@ -69,7 +69,7 @@ public final class AdminSession implements AutoCloseable {
     jdbc.execute(SETTINGS);
   }
 
-  @SuppressWarnings("SystemConsoleNull") // System.console() can be null in Java 17 and 21.
+  @SuppressWarnings("SystemConsoleNull") // System.console() is null without a terminal.
   private static Connection connect(ServerUrl url, Properties login) {
     // Stop the driver from splitting statements, so that the server gets them as psql sends them.
     login.setProperty("preferQueryMode", "extendedForPrepared");

@@ -15,7 +15,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 21
+          java-version: 25
       - name: Install Twinbox
         env:
           TWINBOX_URL: ${{ vars.TWINBOX_URL }}

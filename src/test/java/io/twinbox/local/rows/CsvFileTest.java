@@ -66,7 +66,7 @@ class CsvFileTest {
       Random random = new Random(seed);
       CSVFormat csv = CSVFormat.EXCEL.builder().setDelimiter(any(random, ',', ';', '\t')).get();
       NumberFormat numbers =
-          NumberFormat.getInstance(any(random, Locale.US, Locale.GERMANY, new Locale("de", "CH")));
+          NumberFormat.getInstance(any(random, Locale.US, Locale.GERMANY, Locale.of("de", "CH")));
       numbers.setMinimumFractionDigits(2);
       numbers.setGroupingUsed(random.nextBoolean());
       DateTimeFormatter times =
