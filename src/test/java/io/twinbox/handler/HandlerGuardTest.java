@@ -91,7 +91,7 @@ class HandlerGuardTest {
   void mistakesInYamlAndExpressionsAreReportedWithFileAndLine() throws Exception {
     assertThat(checkSteps("- tto: log:a")).startsWith("handle.camel.yaml:4: Unknown node id: tto.");
     assertThat(checkSteps("- to:\n\turi: log:a"))
-        .startsWith("handle.camel.yaml:5: found character '\\t(TAB)'");
+        .startsWith("handle.camel.yaml:5: found a key after \\t(TAB)");
     assertThat(checkSteps("- log: x\n- choice: &a\n    when: [*a]"))
         .isEqualTo("handle.camel.yaml:5: this part contains an alias of itself. Remove it.");
     assertThat(checkSteps("- log: x\n- setBody:\n    simple: ${bdy}"))
