@@ -142,7 +142,7 @@ public final class TwinboxDev implements LocalBackends {
   private void inBackground(Runnable work) {
     background.add(
         CompletableFuture.runAsync(work, task -> new Thread(task, "prepare").start())
-            .exceptionally(ignored -> null));
+            .exceptionally(_ -> null));
   }
 
   private static ThrowawayServer start(String url) {

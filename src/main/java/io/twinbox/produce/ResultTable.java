@@ -121,8 +121,7 @@ final class ResultTable implements ReadAhead.Source {
         }
         case "v" -> {
           String text = json.nextTextValue();
-          rows.get(rows.size() - 1)[column] =
-              text == null ? null : value(columns.get(column), text);
+          rows.getLast()[column] = text == null ? null : value(columns.get(column), text);
           column++;
         }
         default -> {}

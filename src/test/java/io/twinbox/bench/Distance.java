@@ -66,7 +66,7 @@ final class Distance implements AutoCloseable {
 
   /** Runs a task and ignores its failure, which is expected when its socket closes. */
   private static void run(ExecutorService executor, Callable<Void> task) {
-    var unused = executor.submit(task);
+    var _ = executor.submit(task);
   }
 
   @Override

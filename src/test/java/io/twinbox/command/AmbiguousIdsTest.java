@@ -92,7 +92,7 @@ class AmbiguousIdsTest extends CommandTestBase {
     assertThat(run(command.split(" "))).as("%s", err).isZero();
     List<String> lines = out.toString().lines().filter(line -> !line.startsWith("    ")).toList();
     int start = (" " + lines.get(0) + " ").indexOf(" " + column + " ");
-    return start < 0 || lines.get(lines.size() - 1).isEmpty()
+    return start < 0 || lines.getLast().isEmpty()
         ? lines.stream()
             .filter(line -> line.startsWith(column + " "))
             .map(line -> line.substring(column.length()).strip())

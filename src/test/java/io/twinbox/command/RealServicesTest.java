@@ -260,7 +260,7 @@ class RealServicesTest extends CommandTestBase {
         "Rate limit: %d accepted, %d got 429, %.2f a second%n",
         accepted.size(),
         refused,
-        (accepted.size() - 1) * 1e9 / (accepted.get(accepted.size() - 1) - accepted.get(0)));
+        (accepted.size() - 1) * 1e9 / (accepted.getLast() - accepted.get(0)));
     assertThat(refused).isLessThan(total / 5);
   }
 }

@@ -123,8 +123,7 @@ class TracesTest extends TwinboxTest {
           assertThat(span.tags())
               .containsEntry("messaging.system", "gcp_pubsub")
               .containsEntry("messaging.destination.name", TOPIC)
-              .containsEntry(
-                  "messaging.message.id", published().get(published().size() - 1).getMessageId());
+              .containsEntry("messaging.message.id", published().getLast().getMessageId());
         });
     assertThat(provider.requests())
         .extracting(request -> request.headers().get("traceparent"))

@@ -34,7 +34,7 @@ final class NextMigration {
         .matches("(?!true$)[a-z0-9_]+");
     Path folder = sql.resolve("schema");
     List<Path> all = migrations(folder);
-    Path newest = all.get(all.size() - 1);
+    Path newest = all.getLast();
     boolean exists = newest.toString().endsWith("__" + subject + ".sql");
     Path file =
         exists ? newest : folder.resolve("V%d__%s.sql".formatted(version(newest) + 1, subject));

@@ -76,7 +76,7 @@ class MixedFaultsTest extends Faults {
     }
     System.out.printf(
         "Seed %d: %d faults, %,d events, %d discarded. %s%n",
-        seed, faults, events.count(), count("inbox_message"), history.get(history.size() - 1));
+        seed, faults, events.count(), count("inbox_message"), history.getLast());
   }
 
   private void endure(List<Kind> kinds, int maxMillis) {

@@ -88,7 +88,7 @@ final class Terminal {
     line.setErr(new PrintWriter(err, true));
     long start = System.nanoTime();
     // Commands also read Java's clock, so make Instant.now() return the simulated time.
-    try (MockedStatic<Instant> unused =
+    try (MockedStatic<Instant> _ =
         mockStatic(
             Instant.class,
             withSettings()

@@ -71,7 +71,7 @@ public final class Gateway implements AutoCloseable {
 
   /** Runs a task and ignores its failure, which is expected when its socket closes. */
   private void run(Callable<Void> task) {
-    var unused = threads.submit(task);
+    var _ = threads.submit(task);
   }
 
   @Override

@@ -143,7 +143,7 @@ final class Loader {
       execute(together ? "BEGIN" : "");
       steps.forEach(this::runAdapted);
       // If COMMIT fails on a deferred constraint, report the position of the last statement.
-      runAdapted(steps.get(steps.size() - 1).with("COMMIT"));
+      runAdapted(steps.getLast().with("COMMIT"));
       return;
     } catch (RejectedException e) {
       if (!together || !NEEDS_COMMIT.contains(e.state)) {

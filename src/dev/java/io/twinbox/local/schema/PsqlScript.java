@@ -256,7 +256,7 @@ final class PsqlScript {
             new Step(file, firstLine, statement, take(end.find(position) ? end.start() : position));
         takeLine();
       }
-      sessions.get(sessions.size() - 1).add(step);
+      sessions.getLast().add(step);
     }
 
     private void command(String command) {

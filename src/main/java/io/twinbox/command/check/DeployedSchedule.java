@@ -58,7 +58,7 @@ public final class DeployedSchedule {
       return List.of(new Finding(file.toString(), 0, problem, remedy));
     }
     if (isWanted) {
-      lists.addAfter(all.get(all.size() - 1), entry);
+      lists.addAfter(all.getLast(), entry);
     }
     int kept = isWanted ? 1 : 0;
     Kustomization.removeAll(dir, now -> ours(now).subList(0, ours(now).size() - kept), text -> {});

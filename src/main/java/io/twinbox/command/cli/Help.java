@@ -46,13 +46,13 @@ public final class Help implements Runnable {
 
   public static void addTo(CommandLine line) {
     UsageMessageSpec usage = line.getCommandSpec().usageMessage();
-    usage.sectionKeys(List.of("list")).sectionMap().put("list", unused -> list(line, false));
+    usage.sectionKeys(List.of("list")).sectionMap().put("list", _ -> list(line, false));
     for (CommandLine command : line.getSubcommands().values()) {
       UsageMessageSpec own = command.getCommandSpec().usageMessage();
       own.sectionMap()
           .put(
               UsageMessageSpec.SECTION_KEY_PARAMETER_LIST_HEADING,
-              unused -> "%nExample:%n  %s%n%n".formatted(example(command)));
+              _ -> "%nExample:%n  %s%n%n".formatted(example(command)));
     }
   }
 

@@ -142,7 +142,7 @@ public final class CallSettleCommand implements Callable<Integer> {
             .addValue("since", completeSince, Types.OTHER)
             .addValue("commits", commit.isConfirmed())
             .addValue("reason", reason);
-    try (Heartbeat ignored = new Heartbeat(spec.commandLine().getErr());
+    try (Heartbeat _ = new Heartbeat(spec.commandLine().getErr());
         Connection inbox = databases.connectToInbox()) {
       NamedParameterJdbcTemplate jdbc = InboxCopy.inTransaction(inbox);
       InboxCopy.recordOperator(jdbc);

@@ -137,7 +137,7 @@ final class GivenTables {
       return null;
     }
     List<String> columns = new ArrayList<>();
-    columns(names.get(names.size() - 1))
+    columns(names.getLast())
         .forEach((name, type) -> columns.add(column(name, type, "given", "$", isFiltered(name))));
     List<String> selects = new ArrayList<>();
     for (String name : names) {

@@ -86,7 +86,7 @@ final class Runs {
       Instant at = time(part == null ? test : part, run.get("at"));
       if (runs.isEmpty()) {
         add(test.get("given"), at, tables);
-      } else if (at.isBefore(runs.get(runs.size() - 1).at)) {
+      } else if (at.isBefore(runs.getLast().at)) {
         throw file.mistake(
             part, "this run is earlier than the one above it. Sort the runs by `at`");
       }

@@ -157,7 +157,7 @@ class OpenCalls {
       public void partlyDone() {
         try {
           jdbc.sql(partlyDone).params(call).update();
-        } catch (DataAccessException ignored) {
+        } catch (DataAccessException _) {
           // Ignore this database error, because throwing would abort the call between two HTTP
           // requests. If the call fails later, end.sql still records its partial success.
         }

@@ -40,7 +40,7 @@ class RateShare {
   void follow() {
     try {
       divide();
-    } catch (DataAccessException ignored) {
+    } catch (DataAccessException _) {
       // The database is unavailable, so keep this pod's current share of the request rate. No call
       // can begin without the database anyway, and the routes already log the outage.
     }

@@ -40,7 +40,7 @@ final class ValueSource {
   static void rememberBody(Exchange exchange) {
     if (exchange.getMessage().getBody() instanceof Map<?, ?> body) {
       List<?> earlier = earlierBodies(exchange);
-      if (earlier.isEmpty() || earlier.get(earlier.size() - 1) != body) {
+      if (earlier.isEmpty() || earlier.getLast() != body) {
         // Append to a copy, because all branches of a Camel `split` share the original list.
         List<Object> bodies = new ArrayList<>(earlier);
         bodies.add(body);

@@ -73,19 +73,22 @@ public final class StepResults {
 
   public static AsyncProcessor watch(CamelContext camel, NamedNode step, AsyncProcessor guarded) {
     AsyncProcessor target = WatchedStep.before(guarded, StepResults::forgetReplacedNull);
-    if (step instanceof ToDefinition to) {
-      return watch(
-          camel, to.getEndpointUri(), to.getVariableSend(), to.getVariableReceive(), target);
-    } else if (step instanceof EnrichDefinition enrich) {
-      return watch(
-          camel, Steps.text(enrich), enrich.getVariableSend(), enrich.getVariableReceive(), target);
-    } else if (step instanceof MarshalDefinition marshal) {
-      return marshalling(marshal.getVariableSend(), target);
-    } else if (step instanceof ConvertHeaderDefinition copy && copy.getToName() != null) {
-      return WatchedStep.before(
-          target, exchange -> useHeaders(copy.getName()::equalsIgnoreCase, exchange));
-    }
-    return step.getShortName().matches("bean|process|script") ? opaque(null, target) : target;
+    return switch (step) {
+      case ToDefinition to ->
+          watch(camel, to.getEndpointUri(), to.getVariableSend(), to.getVariableReceive(), target);
+      case EnrichDefinition enrich ->
+          watch(
+              camel,
+              Steps.text(enrich),
+              enrich.getVariableSend(),
+              enrich.getVariableReceive(),
+              target);
+      case MarshalDefinition marshal -> marshalling(marshal.getVariableSend(), target);
+      case ConvertHeaderDefinition copy when copy.getToName() != null ->
+          WatchedStep.before(
+              target, exchange -> useHeaders(copy.getName()::equalsIgnoreCase, exchange));
+      default -> step.getShortName().matches("bean|process|script") ? opaque(null, target) : target;
+    };
   }
 
   private static AsyncProcessor watch(

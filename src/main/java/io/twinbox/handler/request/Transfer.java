@@ -89,7 +89,7 @@ final class Transfer {
     deadline = new CompletableFuture<>();
     deadlineNanos = System.nanoTime() + nanos;
     if (Timeout.isPositive(timeout)) {
-      var unused =
+      var _ =
           deadline
               .orTimeout(nanos, TimeUnit.NANOSECONDS)
               .exceptionally(late -> ((Cancellable) scope.originalRequest).cancel());

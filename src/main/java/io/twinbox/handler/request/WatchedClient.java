@@ -68,7 +68,7 @@ final class WatchedClient extends HttpComponent {
     // Remove Twinbox's own options, because Camel would send an unknown option as a query
     // parameter.
     if (parameters.remove(RequestOptions.FINAL) != null) {
-      var unused = RequestOptions.finalStatuses(uri);
+      var _ = RequestOptions.finalStatuses(uri);
     }
     parameters.remove(IdempotencyKeys.ALLOW_ANY);
     String bundle = getAndRemoveParameter(parameters, "sslBundle", String.class);

@@ -55,7 +55,7 @@ public final class EditedSql {
   }
 
   private static String last(List<String> lines) {
-    return lines.get(lines.size() - 1);
+    return lines.getLast();
   }
 
   public String relocate(String error) {

@@ -144,7 +144,7 @@ public final class QueryTables {
       }
     }
     if (!hasSelected && !isJoin && !scope.tables.isEmpty()) {
-      pipeEnds.add(new Use(scope, tokens.get(tokens.size() - 1), null));
+      pipeEnds.add(new Use(scope, tokens.getLast(), null));
     }
     nested.forEach(use -> read(use.token, new Scope(use.scope), false));
   }

@@ -62,7 +62,7 @@ public record TableName(String project, String dataset, String table) {
             siblings.in(schemas).stream().filter(name -> name.matches(".*\\d{4}")).toList())
         .filter(found -> !found.isEmpty())
         // Of several date-suffixed tables, use the newest one's schema, as BigQuery does.
-        .map(found -> found.get(found.size() - 1))
+        .map(List::getLast)
         .findFirst()
         .orElse(null);
   }

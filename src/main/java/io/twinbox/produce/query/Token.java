@@ -51,10 +51,8 @@ public record Token(String text, int position, int end, List<Token> inside) {
               .replace("`", "")
               .toUpperCase(Locale.ROOT);
       if (found.group().equals("(") || found.group().equals("[")) {
-        boolean isCall =
-            text.equals("(") && !tokens.isEmpty() && tokens.get(tokens.size() - 1).isName();
-        Token name =
-            isCall ? tokens.remove(tokens.size() - 1) : new Token("", found.start(), 0, null);
+        boolean isCall = text.equals("(") && !tokens.isEmpty() && tokens.getLast().isName();
+        Token name = isCall ? tokens.removeLast() : new Token("", found.start(), 0, null);
         List<Token> inside = new ArrayList<>();
         tokens.add(new Token(name.name(), name.position, 0, inside));
         outer.push(tokens);
@@ -64,7 +62,7 @@ public record Token(String text, int position, int end, List<Token> inside) {
           return List.of();
         }
         tokens = outer.pop();
-        Token open = tokens.remove(tokens.size() - 1);
+        Token open = tokens.removeLast();
         tokens.add(new Token(open.text, open.position, found.end(), open.inside));
       } else {
         boolean isUnit = text.matches(UNIT) && expectsUnit(tokens, outer.peek());
@@ -88,7 +86,7 @@ public record Token(String text, int position, int end, List<Token> inside) {
   }
 
   private static boolean expectsUnit(List<Token> before, List<Token> outer) {
-    String function = outer == null ? "" : outer.get(outer.size() - 1).text;
+    String function = outer == null ? "" : outer.getLast().text;
     if (function.matches(".*_(TRUNC|DIFF)|LAST_DAY|EXTRACT")) {
       int argument = function.equals("EXTRACT") ? 0 : function.endsWith("_DIFF") ? 2 : 1;
       return before.stream().filter(token -> token.is(",")).count() == argument;

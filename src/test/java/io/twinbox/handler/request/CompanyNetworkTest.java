@@ -55,7 +55,7 @@ class CompanyNetworkTest extends TwinboxTest {
             .collect(Collectors.toMap(entry -> entry.group(1), entry -> files.get(entry.group(2))));
     try (ServerSocket proxy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       int port = service.getAddress().getPort();
-      var unused = threads.submit(() -> serve(proxy, port));
+      var _ = threads.submit(() -> serve(proxy, port));
       String options =
           Manual.block(PAGE, "A proxy", "")
                   .replace("proxy.example.com", "127.0.0.1")
@@ -155,7 +155,7 @@ class CompanyNetworkTest extends TwinboxTest {
   private Void serve(ServerSocket proxy, int port) throws IOException {
     while (true) {
       Socket client = proxy.accept();
-      var unused = threads.submit(() -> tunnel(client, port));
+      var _ = threads.submit(() -> tunnel(client, port));
     }
   }
 
@@ -175,8 +175,7 @@ class CompanyNetworkTest extends TwinboxTest {
       client
           .getOutputStream()
           .write("HTTP/1.1 %d Proxy\r\n%s\r\n".formatted(status, refusal).getBytes(UTF_8));
-      var unused =
-          threads.submit(() -> service.getInputStream().transferTo(client.getOutputStream()));
+      var _ = threads.submit(() -> service.getInputStream().transferTo(client.getOutputStream()));
       return client.getInputStream().transferTo(service.getOutputStream());
     }
   }

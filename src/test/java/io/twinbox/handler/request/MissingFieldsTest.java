@@ -54,7 +54,7 @@ class MissingFieldsTest extends CallRouteFixture {
 
   private String sent(String steps, String field) {
     call(steps.replace("FIELD", field), Map.of());
-    LocalProvider.Request last = provider.requests().get(provider.requests().size() - 1);
+    LocalProvider.Request last = provider.requests().getLast();
     return last.path() + last.body();
   }
 

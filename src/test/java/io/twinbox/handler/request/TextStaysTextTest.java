@@ -196,7 +196,7 @@ class TextStaysTextTest extends CallRouteFixture {
       rows = "[" + payload + "]";
       run("INV-1", Map.of("text", text), false);
 
-      LocalProvider.Request sent = provider.requests().get(provider.requests().size() - 1);
+      LocalProvider.Request sent = provider.requests().getLast();
       assertThat(
               List.of(
                   JSON.readTree(sent.body()).get("text").asText(),
