@@ -113,6 +113,6 @@ public final class PropertiesFileCheck {
             .ifPresent(findings::add);
       }
     }
-    return findings;
+    return List.copyOf(findings);
   }
 }

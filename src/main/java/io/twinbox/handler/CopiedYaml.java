@@ -99,7 +99,7 @@ final class CopiedYaml {
     String note =
         Stream.concat(scalars(source.root()), Stream.of(source.text()))
             .flatMap(text -> CHECKSUMS.matcher(text).results().map(list -> list.group(1)))
-            .max(Comparator.comparing(list -> CharMatcher.is('=').countIn(list)))
+            .max(Comparator.comparingInt(list -> CharMatcher.is('=').countIn(list)))
             .orElse("");
     Map<String, String> checksums =
         Splitter.onPattern("\\s+").omitEmptyStrings().withKeyValueSeparator('=').split(note);

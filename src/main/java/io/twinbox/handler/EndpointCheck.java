@@ -257,6 +257,7 @@ record EndpointCheck(
             : "Write to the database; to send an event, call outbox_put() in a `sql` step.");
   }
 
+  @SuppressWarnings("ReferenceEquality") // Only this very pool joins the transaction.
   private void check(ProcessorDefinition<?> step, SqlEndpoint sql) throws Exception {
     if (sql.getDataSource() != dataSource && !(sql.getDataSource() instanceof JoinedDataSource)) {
       findings.add(

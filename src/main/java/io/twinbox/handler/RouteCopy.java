@@ -127,7 +127,7 @@ public final class RouteCopy {
         allowed,
         Set.of(),
         mistakes);
-    mistakes.sort(Comparator.comparing(Finding::line));
+    mistakes.sort(Comparator.comparingInt(Finding::line));
     throwIfAny(CamelErrors.withoutSecrets(camel, mistakes));
     if (route == EditableRoute.APPLY) {
       RequiredValues.addTo(camel, added.stream().filter(step -> !onlyObserves(step)).toList());

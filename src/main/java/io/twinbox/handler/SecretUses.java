@@ -120,6 +120,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // An equal expression in another step has another use.
   private List<Place> placesInRequest(ExpressionDefinition expression) {
     if (Steps.assignments(step).entrySet().stream()
         .anyMatch(

@@ -50,7 +50,7 @@ final class SeriesLimit implements MeterFilter {
         id.getTags().stream()
             .map(Tag::getKey)
             .max(
-                Comparator.comparing(
+                Comparator.comparingLong(
                     key -> old.stream().map(it -> it.getTag(key)).distinct().count()))
             .orElse("");
     droppedTags.put(name, widest);

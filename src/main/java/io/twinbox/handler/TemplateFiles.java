@@ -84,7 +84,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
       endpoint.setCacheScript(true);
       endpoint.setExpression(
           new LanguageExpression(language.group(1), script) {
-            /** Skips Camel's default of also parsing the text as a predicate. */
+            // Skips Camel's default of also parsing the text as a predicate.
             @Override
             public void init(CamelContext context) {
               setExpressionValue(createExpression(context));

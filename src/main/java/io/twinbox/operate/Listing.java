@@ -20,7 +20,7 @@ public record Listing(long maxRows, long maxCharacters) {
 
   private static final ColumnMapRowMapper ROW =
       new ColumnMapRowMapper() {
-        /** Numbers and booleans as they are, everything else as psql shows it. */
+        // Numbers and booleans as they are, everything else as psql shows it.
         @Override
         protected Object getColumnValue(ResultSet row, int index) throws SQLException {
           Object value = row.getObject(index);

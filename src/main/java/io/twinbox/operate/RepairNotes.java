@@ -140,7 +140,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     if (more > 0) {
       lines.add("Skipped %d more.".formatted(more));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Says why a commit leaves out what has changed since its dry run. */

@@ -53,7 +53,7 @@ public final class Connections {
     }
     Comparator<Folder> byNeed =
         Comparator.<Folder, Boolean>comparing(folder -> !routes.get(folder).contains("consume"))
-            .thenComparing(folder -> forMessages(sizes.get(folder), routes.get(folder)));
+            .thenComparingInt(folder -> forMessages(sizes.get(folder), routes.get(folder)));
     Map<Folder, Integer> most = Maps.toMap(routes.keySet(), wanted::applyAsInt);
     for (int given = needed; given < limit; given++) {
       sizes.keySet().stream()

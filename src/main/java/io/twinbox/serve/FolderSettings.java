@@ -97,7 +97,7 @@ final class FolderSettings {
         folders.stream()
             .map(Folder::prefix)
             .filter(variable::startsWith)
-            .max(Comparator.comparing(String::length))
+            .max(Comparator.comparingInt(String::length))
             .orElse("");
     return folders.stream().filter(folder -> folder.prefix().equals(prefix)).toList();
   }

@@ -95,7 +95,7 @@ final class NextMigration {
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .filter(file -> file.getFileName().toString().matches("V\\d+__.*\\.sql"))
-          .sorted(Comparator.comparing(NextMigration::version))
+          .sorted(Comparator.comparingInt(NextMigration::version))
           .toList();
     }
   }

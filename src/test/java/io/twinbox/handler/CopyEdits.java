@@ -56,7 +56,8 @@ public final class CopyEdits {
         .flatMap(step ->
             Stream.of(new Position(step.start, step.indent), new Position(step.end(), step.indent)))
         .distinct()
-        .sorted(Comparator.comparing(Position::offset).reversed().thenComparing(Position::indent))
+        .sorted(
+            Comparator.comparingInt(Position::offset).reversed().thenComparingInt(Position::indent))
         .toList();
   }
 

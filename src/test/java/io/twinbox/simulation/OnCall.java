@@ -45,7 +45,7 @@ final class OnCall {
       Optional<JsonNode> row =
           trouble().stream()
               .min(
-                  Comparator.comparing(it ->
+                  Comparator.comparingInt(it ->
                       List.of("not received", "failed", "different", "overdue")
                           .indexOf(it.get("state").asText())));
       if (row.isEmpty()) {

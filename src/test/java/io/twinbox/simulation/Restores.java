@@ -217,15 +217,18 @@ final class Restores {
   private void forget(Task task) {
     world.story.count("forget " + task);
     world.story.tell("The operator forgets the step %s.", task);
-    if (task == Task.EMIT_AGAIN) {
-      lost.forEach(o -> machines.consumers.forEach(c -> world.model.excuse(c.name, o.number())));
-    } else if (task == Task.REPEAT_REPAIRS) {
-      changes.forgetRepairs();
-    } else if (task == Task.END_HOLD) {
-      // The operator cannot forget the command `restore` for long, as nothing works without it.
-      world.flow();
-      forgotten = null;
-      tasks.addFirst(task);
+    switch (task) {
+      case EMIT_AGAIN ->
+          lost.forEach(
+              o -> machines.consumers.forEach(c -> world.model.excuse(c.name, o.number())));
+      case REPEAT_REPAIRS -> changes.forgetRepairs();
+      case END_HOLD -> {
+        // The operator cannot forget the command `restore` for long, as nothing works without it.
+        world.flow();
+        forgotten = null;
+        tasks.addFirst(task);
+      }
+      default -> {}
     }
   }
 

@@ -34,6 +34,10 @@ public final class TotalsReconciler {
   private static final String WAS_BALANCED = SqlResources.read("sql/reconcile/was-balanced.sql");
   private static final String RECORDED_AS_IS =
       "SELECT result = :result FROM reconcile_result WHERE consumer = :consumer AND name = :name ORDER BY checked_at DESC LIMIT 1";
+  private static final String HELD_BACK =
+      "The query with the source %s runs more rarely than this topic gets other events. The totals differ, either by its unread rows or by wrong amounts. To find out, look at those rows with preview, run the query if they may be billed, and reconcile again. To prevent this, run it every day, or move it to a topic of its own. That is a rename: follow docs/reconcile.md#a-frequent-and-a-rare-query, or its old rows are billed again.";
+  private static final String UNEXPLAINED =
+      "Recently changed groups that differ, although no unread row or pending event explains it: %,d. To list them, run reconcile again after the query's lookback has passed. If every load renews the table's load times, follow docs/query-recipes.md#keep-the-load-time.";
 
   private final Environment settings;
   private final NamedParameterJdbcTemplate jdbc;
@@ -174,9 +178,7 @@ public final class TotalsReconciler {
     }
     until = ahead;
     Balance whole = compare(pair, ahead, false);
-    String reason =
-        "The query with the source %s runs more rarely than this topic gets other events. The totals differ, either by its unread rows or by wrong amounts. To find out, look at those rows with preview, run the query if they may be billed, and reconcile again. To prevent this, run it every day, or move it to a topic of its own. That is a rename: follow docs/reconcile.md#a-frequent-and-a-rare-query, or its old rows are billed again."
-            .formatted(settled.facts().getValue("rare_query"));
+    String reason = HELD_BACK.formatted(settled.facts().getValue("rare_query"));
     return whole.comparison().differing() + whole.comparison().unsettled == 0
         ? whole
         : balance(pair, Result.NOT_FINAL, reason, whole.comparison());
@@ -258,10 +260,7 @@ public final class TotalsReconciler {
               .formatted(events, events == 1 ? "event is" : "events are");
       return balance(pair, Result.DIFFERENT, events > 0 ? stuck : null, amounts);
     } else if (amounts.unexplained > 0 && isFinal) {
-      String reason =
-          "Recently changed groups that differ, although no unread row or pending event explains it: %,d. To list them, run reconcile again after the query's lookback has passed. If every load renews the table's load times, follow docs/query-recipes.md#keep-the-load-time."
-              .formatted(amounts.unexplained);
-      return balance(pair, Result.NOT_FINAL, reason, amounts);
+      return balance(pair, Result.NOT_FINAL, UNEXPLAINED.formatted(amounts.unexplained), amounts);
     } else if (!isFinal || isBehind || (amounts.unsettled > 0 && !amounts.hasAmounts())) {
       return balance(pair, Result.NOT_FINAL, (String) settled.facts().getValue("cause"), amounts);
     }

@@ -155,7 +155,7 @@ final class Rows {
 
   private static Map<String, String> closest(
       Map<String, String> wanted, List<Map<String, String>> rows) {
-    return rows.stream().max(Comparator.comparing(row -> same(wanted, row).size())).orElse(null);
+    return rows.stream().max(Comparator.comparingInt(row -> same(wanted, row).size())).orElse(null);
   }
 
   private static Map<String, String> same(Map<String, String> wanted, Map<String, String> found) {

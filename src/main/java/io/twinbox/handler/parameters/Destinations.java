@@ -177,7 +177,7 @@ final class Destinations {
     String[] tables =
         code.find(CHANGED_TABLE)
             .sorted(
-                Comparator.comparing(
+                Comparator.comparingInt(
                     it -> it.start() < position ? position - it.start() : it.start()))
             .map(it -> statement.sql().substring(it.start(1), it.end(1)))
             .toArray(String[]::new);

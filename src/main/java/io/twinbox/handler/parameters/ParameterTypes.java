@@ -306,7 +306,7 @@ public final class ParameterTypes {
     return IntStream.range(0, operands.size())
         .filter(i -> use(i) != Use.COMPARED)
         .boxed()
-        .sorted(Comparator.comparing(i -> Math.abs(position(i) - error.getPosition())))
+        .sorted(Comparator.comparingInt(i -> Math.abs(position(i) - error.getPosition())))
         .toList();
   }
 

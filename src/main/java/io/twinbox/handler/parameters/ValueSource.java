@@ -37,6 +37,7 @@ final class ValueSource {
   }
 
   /** Records the current body before an SQL statement runs, as the result may replace the body. */
+  @SuppressWarnings("ReferenceEquality") // An equal body from another step is another source.
   static void rememberBody(Exchange exchange) {
     if (exchange.getMessage().getBody() instanceof Map<?, ?> body) {
       List<?> earlier = earlierBodies(exchange);
@@ -53,6 +54,7 @@ final class ValueSource {
     return exchange.getProperty(EARLIER_BODIES) instanceof List<?> bodies ? bodies : List.of();
   }
 
+  @SuppressWarnings("ReferenceEquality") // An equal body from another step is another source.
   Object value(Exchange exchange, Object body) {
     if (!name.startsWith("$")) {
       if (!(body instanceof Map<?, ?> fields && fields.containsKey(name))) {
@@ -113,6 +115,7 @@ final class ValueSource {
         && Integer.parseInt(key) < list.size();
   }
 
+  @SuppressWarnings("ReferenceEquality") // An equal body from another step is another source.
   private Object evaluate(Exchange exchange, Object body) {
     if (name.equals("${body}") && body != null) {
       return body;

@@ -117,7 +117,7 @@ record ValueUses(String code) {
         later.add(use);
       }
     }
-    return later;
+    return List.copyOf(later);
   }
 
   List<Placeholder> usesOfInserted(String column) {

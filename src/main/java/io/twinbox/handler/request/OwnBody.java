@@ -13,6 +13,7 @@ final class OwnBody {
   }
 
   /** Returns what to run after a step that may or may not set the body. */
+  @SuppressWarnings("ReferenceEquality") // A step can set a body that equals the old one.
   static Runnable markIfReplaced(Exchange exchange) {
     Object before = exchange.getMessage().getBody();
     return () -> {
@@ -22,6 +23,7 @@ final class OwnBody {
     };
   }
 
+  @SuppressWarnings("ReferenceEquality") // A step can set a body that equals the old one.
   static boolean isIn(Exchange exchange) {
     return exchange.getMessage().getBody() == exchange.getProperty(PROPERTY);
   }

@@ -74,6 +74,7 @@ final class RequestMessage {
   }
 
   /** Lets the route's next steps read the response, but keeps it out of the next request. */
+  @SuppressWarnings("ReferenceEquality") // An equal body from another step is not the encoded one.
   void prepareNextSteps(ObservedRequest observed, Object payload) {
     Message message = exchange.getMessage();
     // The merged query may have a secret from the URI, which a log step would print.

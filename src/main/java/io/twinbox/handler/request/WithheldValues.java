@@ -21,6 +21,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
   record Withheld(Object value, Object replacement) {
 
     /** Compares by identity, to notice when the route has set an equal value on purpose. */
+    @SuppressWarnings("ReferenceEquality")
     boolean is(Object current) {
       return value == current;
     }

@@ -89,6 +89,7 @@ public final class Texts {
    * Makes an expression escape inserted values even in a handler, where escaping is normally off.
    * This is needed when the handler and the call share a route.
    */
+  @SuppressWarnings("ReferenceEquality") // Asks whether the exchange was copied.
   public static Expression evenInHandler(Expression original) {
     return wrap(
         original,

@@ -68,7 +68,7 @@ public final class QueryCheck {
     all.findUnstableKey();
     all.findPartialAggregates();
     all.findUntilAsNow();
-    return all.mistakes.stream().distinct().sorted(Comparator.comparing(Finding::line)).toList();
+    return all.mistakes.stream().distinct().sorted(Comparator.comparingInt(Finding::line)).toList();
   }
 
   private void report(Token at, String problem, String remedy) {
