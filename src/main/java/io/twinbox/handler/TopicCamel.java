@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.component.jackson.JacksonDataFormat;
@@ -40,6 +41,17 @@ import org.springframework.core.env.Environment;
 /** Sets Camel up, in the same way for a running process and for a command that checks or tests. */
 public final class TopicCamel {
 
+  /** Java's own limits refuse valid payloads, such as one that holds 400 KB of escaped XML. */
+  private static final Map<String, String> XML_LIMITS =
+      Map.of(
+          "jdk.xml.elementAttributeLimit", "10000",
+          "jdk.xml.entityExpansionLimit", "64000",
+          "jdk.xml.entityReplacementLimit", "3000000",
+          "jdk.xml.maxElementDepth", "0",
+          "jdk.xml.maxGeneralEntitySizeLimit", "0",
+          "jdk.xml.maxParameterEntitySizeLimit", "1000000",
+          "jdk.xml.totalEntitySizeLimit", "50000000");
+
   private TopicCamel() {}
 
   public static CamelContext create(Environment settings, DataSource database) {
@@ -58,6 +70,7 @@ public final class TopicCamel {
   }
 
   static void setUp(CamelContext camel, Environment settings) {
+    XML_LIMITS.forEach(System.getProperties()::putIfAbsent);
     camel
         .getPropertiesComponent()
         .addOverrideProperty(
