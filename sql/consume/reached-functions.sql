@@ -7,11 +7,11 @@ WITH RECURSIVE reached (name, source) AS (
   FROM reached
   CROSS JOIN LATERAL (
     SELECT p.oid, pg_function_is_visible(p.oid) AS is_visible, pronamespace AS schema
-    FROM regexp_matches(source, '(\w+)"?\s*\(', 'g') AS called
+    FROM regexp_matches(source, '((?:\w|[^[:ascii:]])+)"?\s*\(', 'g') AS called
     JOIN pg_proc AS p ON proname IN (called[1], lower(called[1]))
     UNION
     SELECT tgfoid, pg_table_is_visible(c.oid), relnamespace
-    FROM regexp_matches(source, '\m(?:INTO|UPDATE|DELETE\s+FROM)\s+(?:ONLY\s+)?(?:"?\w+"?\.)?"?(\w+)', 'gi') AS changed
+    FROM regexp_matches(source, '\m(?:INTO|UPDATE|DELETE\s+FROM)\s+(?:ONLY\s+)?(?:"?(?:\w|[^[:ascii:]])+"?\.)?"?((?:\w|[^[:ascii:]])+)', 'gi') AS changed
     JOIN pg_class AS c ON relname IN (changed[1], lower(changed[1]))
     JOIN pg_trigger ON tgrelid IN (SELECT c.oid UNION SELECT relid FROM pg_partition_tree(c.oid)) AND tgenabled <> 'D'
     -- An insert runs only the triggers for INSERT, whose type has the bit 4.

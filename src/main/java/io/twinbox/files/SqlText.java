@@ -23,7 +23,7 @@ public final class SqlText {
   /** Matches the words that callers search for, which mean nothing inside a quoted name. */
   private static final Pattern KEYWORD =
       Pattern.compile(
-          "(?i)\\b(all|and|any|as|asc|at|begin|between|by|case|conflict|delete|desc|distinct|do|else|end|except|exception"
+          "(?iU)\\b(all|and|any|as|asc|at|begin|between|by|case|conflict|delete|desc|distinct|do|else|end|except|exception"
               + "|fetch|for|from|group|having|in|insert|intersect|into|is|join|like|limit|lock|merge|not|offset|on|only|or"
               + "|order|returning|select|set|table|then|to|union|update|using|values|when|where|window|with|zone)\\b");
 

@@ -37,7 +37,7 @@ final class AddedStepCheck {
       "level|multiline|group[A-Z]\\w+|show(Body|BodyType|Headers|ExchangeId|ExchangePattern|RouteId|RouteGroup)";
 
   private static final Pattern RETURNS_NO_ROWS =
-      Pattern.compile("(?is)\\s*(INSERT|UPDATE|DELETE|MERGE)\\b(?!.*\\bRETURNING\\b).*");
+      Pattern.compile("(?isU)\\s*(INSERT|UPDATE|DELETE|MERGE)\\b(?!.*\\bRETURNING\\b).*");
 
   /** Matches a field of the body, and captures its name. */
   private static final Pattern FIELD =

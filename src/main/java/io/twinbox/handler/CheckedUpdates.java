@@ -43,7 +43,7 @@ final class CheckedUpdates extends SqlComponent {
   /** Matches a write, except for INSERT … VALUES … ON CONFLICT, which is meant to skip a row. */
   private static final Pattern WRITE =
       Pattern.compile(
-          "(?is)\\s*(?>WITH\\b.*?\\s(?=(?:SELECT|INSERT|UPDATE|DELETE|MERGE)\\b(?!\\s+AS\\b)))?"
+          "(?isU)\\s*(?>WITH\\b.*?\\s(?=(?:SELECT|INSERT|UPDATE|DELETE|MERGE)\\b(?!\\s+AS\\b)))?"
               + "(UPDATE|MERGE|INSERT(?!(?!.*\\sSELECT\\b).*\\sVALUES\\b.*\\sON\\s+CONFLICT\\b))\\b");
 
   @Override
@@ -117,9 +117,9 @@ final class CheckedUpdates extends SqlComponent {
     for (MatchResult query : writesInWith(code).toList()) {
       String body = body(query, code);
       String read =
-          "(?is).*(\\b(FROM|JOIN|USING|TABLE)\\s|,)\\s*%s(?![\\w.]|\\s*\\(|\\s+AS\\s*\\().*"
+          "(?isU).*(\\b(FROM|JOIN|USING|TABLE)\\s|,)\\s*%s(?![\\w.]|\\s*\\(|\\s+AS\\s*\\().*"
               .formatted(Pattern.quote(query.group(1)));
-      if (!(body.matches("(?is).*\\bRETURNING\\b.*")
+      if (!(body.matches("(?isU).*\\bRETURNING\\b.*")
           && code.substring(query.end() + body.length()).matches(read))) {
         names.add(query.group(1));
       }
@@ -136,7 +136,7 @@ final class CheckedUpdates extends SqlComponent {
   /** Like {@link #checkedWrite}, but an unfiltered SELECT from a write in WITH needs a row too. */
   private static String writeOrItsResult(String statement) {
     if (SqlText.withoutBrackets(statement)
-        .matches("(?is).*\\b(INSERT|UPDATE|DELETE|MERGE|WHERE|HAVING|JOIN)\\b.*")) {
+        .matches("(?isU).*\\b(INSERT|UPDATE|DELETE|MERGE|WHERE|HAVING|JOIN)\\b.*")) {
       return checkedWrite(statement);
     }
     return writesInWith(statement)

@@ -54,7 +54,7 @@ record EndpointCheck(
       Pattern.compile("sql:[^?]*(\\?(?![\\w.-]+=|$)|[=<>(,]\\s*\\?).*", Pattern.DOTALL);
 
   private static final Pattern ONE_QUERY =
-      Pattern.compile("(?i)[\\s(]*(SELECT|WITH|VALUES|TABLE)\\b[^;]*");
+      Pattern.compile("(?iU)[\\s(]*(SELECT|WITH|VALUES|TABLE)\\b[^;]*");
 
   /** Matches the names of headers that must not change when a request is retried. */
   private static final Pattern PART_OF_REQUEST =

@@ -35,12 +35,12 @@ public record Statement(
 
   private static final Pattern ENDS_TRANSACTION =
       Pattern.compile(
-          "(?:^|;)\\s*(BEGIN|START\\s+TRANSACTION|COMMIT|END|ROLLBACK|ABORT|PREPARE\\s+TRANSACTION)\\b",
+          "(?U)(?:^|;)\\s*(BEGIN|START\\s+TRANSACTION|COMMIT|END|ROLLBACK|ABORT|PREPARE\\s+TRANSACTION)\\b",
           Pattern.CASE_INSENSITIVE);
 
   private static final Pattern WRITES_INBOX =
       Pattern.compile(
-          "\\b(?:INTO|UPDATE|DELETE\\s+FROM|TRUNCATE)\\s+(?:TABLE\\s+|ONLY\\s+|\"?\\w+\"?\\s*\\.\\s*)*\"?(transactional_inbox\\w*)",
+          "(?U)\\b(?:INTO|UPDATE|DELETE\\s+FROM|TRUNCATE)\\s+(?:TABLE\\s+|ONLY\\s+|\"?\\w+\"?\\s*\\.\\s*)*\"?(transactional_inbox\\w*)",
           Pattern.CASE_INSENSITIVE);
 
   /** PostgreSQL accepts neither. A colon can also be part of a cast or a slice. */
@@ -52,7 +52,7 @@ public record Statement(
   /** Nothing else in a text can only mean a value. */
   private static final Pattern QUOTED_VALUE =
       Pattern.compile(
-          "'%?(:#[A-Za-z_]\\w*|(?::#)?\\$\\{(?:body|header|variable|exchangeProperty)\\b[^}]*})%?'");
+          "(?U)'%?(:#[A-Za-z_]\\w*|(?::#)?\\$\\{(?:body|header|variable|exchangeProperty)\\b[^}]*})%?'");
 
   private static final Set<String> UNKNOWN_PARAMETER_TYPE = Set.of("42P08", "42P18", "42725");
 
@@ -62,12 +62,12 @@ public record Statement(
   private static final String SETTING_PROBLEM = "`%s` is not replaced by a setting in an SQL file";
   private static final String SETTING_REMEDY = "Write `:#${properties:NAME}`, without quotes.";
 
-  private static final Pattern OUTBOX_PUT = Pattern.compile("(?i)\\boutbox_put\"?\\s*\\(");
+  private static final Pattern OUTBOX_PUT = Pattern.compile("(?iU)\\boutbox_put\"?\\s*\\(");
 
   /** The event key is named, or is the fifth argument. A random value is no key. */
   private static final Pattern EVENT_KEY =
       Pattern.compile(
-          "(?i)([^)]*\\bevent_key\"?\\s*(=>|:=)|([^,)]*,){4}(?!\\s*\\w+\\s*(=>|:=)))(?!\\s*NULL\\b|[^,)]*\\b(gen_random_uuid|uuid_generate_v[14]\\w*|uuidv[47]|random)\\b)");
+          "(?iU)([^)]*\\bevent_key\"?\\s*(=>|:=)|([^,)]*,){4}(?!\\s*\\w+\\s*(=>|:=)))(?!\\s*NULL\\b|[^,)]*\\b(gen_random_uuid|uuid_generate_v[14]\\w*|uuidv[47]|random)\\b)");
 
   /** The statement of a `sql` step: inline, or in the file that it names. */
   static Statement of(String query, CamelContext camel, LineNumberAware step) throws IOException {

@@ -37,9 +37,9 @@ public final class StatementFit {
    */
   private static final Pattern CHANGES_SESSION =
       Pattern.compile(
-          "(?i)(\\bTEMP(ORARY)?\\s+(TABLE|VIEW)|(^|;)\\s*SET\\s+(\\w+\\s+)?(ROLE|SESSION\\s+AUTHORIZATION)|\\bsearch_path|\\bset_config\\s*\\(\\s*'(role|session_authorization)(?='))\\b");
+          "(?iU)(\\bTEMP(ORARY)?\\s+(TABLE|VIEW)|(^|;)\\s*SET\\s+(\\w+\\s+)?(ROLE|SESSION\\s+AUTHORIZATION)|\\bsearch_path|\\bset_config\\s*\\(\\s*'(role|session_authorization)(?='))\\b");
 
-  private static final Pattern CALL = Pattern.compile("(?i)(?:^|;)\\s*CALL\\b([^(;]+)\\(");
+  private static final Pattern CALL = Pattern.compile("(?iU)(?:^|;)\\s*CALL\\b([^(;]+)\\(");
 
   private StatementFit() {}
 

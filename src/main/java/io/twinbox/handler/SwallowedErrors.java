@@ -26,28 +26,28 @@ public final class SwallowedErrors {
 
   private static final Pattern BLOCK =
       Pattern.compile(
-          "(?i)\\b(BEGIN|CASE|RAISE\\s+EXCEPTION|EXCEPTION|END(\\s+(IF|LOOP|CASE))?)\\b");
+          "(?iU)\\b(BEGIN|CASE|RAISE\\s+EXCEPTION|EXCEPTION|END(\\s+(IF|LOOP|CASE))?)\\b");
 
   private static final Pattern WRITE =
-      Pattern.compile("(?i)\\b((INSERT|MERGE)\\s+INTO|UPDATE|DELETE\\s+FROM)\\b");
+      Pattern.compile("(?iU)\\b((INSERT|MERGE)\\s+INTO|UPDATE|DELETE\\s+FROM)\\b");
 
   private static final Pattern CATCHES_ALL =
       Pattern.compile(
-          "(?is)\\bOTHERS\\b(?!.*\\bRAISE\\b(?!\\s+(DEBUG|LOG|INFO|NOTICE|WARNING)\\b))");
+          "(?isU)\\bOTHERS\\b(?!.*\\bRAISE\\b(?!\\s+(DEBUG|LOG|INFO|NOTICE|WARNING)\\b))");
 
   private static final String RAISES =
-      "(?is).*\\bWHEN\\b[^;]*\\b(transaction_rollback|%s)\\b[^;]*\\bTHEN\\s+RAISE\\s*;.*";
+      "(?isU).*\\bWHEN\\b[^;]*\\b(transaction_rollback|%s)\\b[^;]*\\bTHEN\\s+RAISE\\s*;.*";
 
   private static final Pattern BRANCH =
       Pattern.compile(
-          "(?is)(?<!\\bEND\\s{1,99})\\b(?:ELS)?IF\\b([^;]*?)\\bTHEN\\b.*?(?=\\b(ELSE|ELSIF|END\\s+IF)\\b)");
+          "(?isU)(?<!\\bEND\\s{1,99})\\b(?:ELS)?IF\\b([^;]*?)\\bTHEN\\b.*?(?=\\b(ELSE|ELSIF|END\\s+IF)\\b)");
 
   private static final Pattern NEGATION =
-      Pattern.compile("(?i)<>|![=~]|\\b(NOT|DISTINCT)\\b|=\\s*0\\b");
+      Pattern.compile("(?iU)<>|![=~]|\\b(NOT|DISTINCT)\\b|=\\s*0\\b");
 
   /** Matches the codes of both a conflict and a deadlock, or their class. */
   private static final Pattern BOTH_CODES =
-      Pattern.compile("(?is)'\\^?40(\\b|_)|40001.*40P01|40P01.*40001");
+      Pattern.compile("(?isU)'\\^?40(\\b|_)|40001.*40P01|40P01.*40001");
 
   private record Function(String name, SqlText source) {}
 
@@ -65,7 +65,7 @@ public final class SwallowedErrors {
   static List<Finding> find(Statement statement, Connection database) {
     // The body of DO is a string, whose quotes would hide it.
     String sql =
-        statement.text().uncommented().replaceAll("(?is)\\bDO\\s+(\\$\\w*\\$)(.*?)\\1", "$2");
+        statement.text().uncommented().replaceAll("(?isU)\\bDO\\s+(\\$\\w*\\$)(.*?)\\1", "$2");
     List<Function> reached =
         new JdbcTemplate(new SingleConnectionDataSource(database, true))
             .query(
@@ -132,7 +132,7 @@ public final class SwallowedErrors {
             .filter(it -> !it.name.isEmpty())
             .collect(
                 Collectors.partitioningBy(it ->
-                    code.matches("(?is).*\\b%s\"?\\s*\\(.*".formatted(Pattern.quote(it.name)))));
+                    code.matches("(?isU).*\\b%s\"?\\s*\\(.*".formatted(Pattern.quote(it.name)))));
     return WRITE.matcher(code).find()
         || isCalled.get(true).stream()
             .anyMatch(it -> writes(it.source.uncommented(), isCalled.get(false)));

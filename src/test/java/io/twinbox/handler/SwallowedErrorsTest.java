@@ -34,6 +34,7 @@ class SwallowedErrorsTest {
         CREATE TABLE watched (n int) PARTITION BY LIST (n);
         CREATE TABLE part PARTITION OF watched DEFAULT;
         CREATE FUNCTION add_one() RETURNS void LANGUAGE sql AS 'INSERT INTO t VALUES (1)';
+        CREATE FUNCTION écrire() RETURNS void LANGUAGE sql AS 'INSERT INTO t VALUES (1)';
         CREATE FUNCTION outer_move() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM Move(); RETURN NEW; END';
         CREATE TABLE kept (n int);
         CREATE TRIGGER leaving BEFORE DELETE ON kept FOR EACH ROW EXECUTE FUNCTION outer_move();
@@ -54,6 +55,7 @@ class SwallowedErrorsTest {
       textBlock =
           """
           true  | UPDATE t SET n = 1; EXCEPTION WHEN OTHERS THEN NULL;
+          true  | PERFORM écrire(); EXCEPTION WHEN OTHERS THEN NULL;
           true  | IF true THEN DELETE FROM t; END IF; EXCEPTION WHEN unique_violation THEN RAISE; WHEN others THEN RAISE WARNING 'RAISE;';
           true  | BEGIN PERFORM CASE WHEN true THEN add_one() END; EXCEPTION WHEN OTHERS THEN RETURN; END; RAISE EXCEPTION 'a';
           true  | EXECUTE 'UPDATE t SET n = 1'; EXCEPTION WHEN OTHERS THEN INSERT INTO t VALUES (0);

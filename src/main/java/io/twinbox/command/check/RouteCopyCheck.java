@@ -96,7 +96,7 @@ public final class RouteCopyCheck {
     }
     Pattern use =
         Pattern.compile(
-            "(?i)(\\bheader(s|As)?[.:(\\[]\\W*(expression\\W+)?|:[#?](in:)?)"
+            "(?iU)(\\bheader(s|As)?[.:(\\[]\\W*(expression\\W+)?|:[#?](in:)?)"
                 + Pattern.quote(header)
                 + "(?![\\w-])");
     Stream<Path> routesAndTheirFiles =

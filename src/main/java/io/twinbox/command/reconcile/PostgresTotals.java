@@ -29,7 +29,7 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 final class PostgresTotals {
 
   /** Matches :since, :until, and jsonb's operator {@code ?}, which JDBC needs as {@code ??}. */
-  private static final Pattern MARK = Pattern.compile("(?<!:):(since|until)\\b|\\?\\??");
+  private static final Pattern MARK = Pattern.compile("(?U)(?<!:):(since|until)\\b|\\?\\??");
 
   private final Path file;
   private final JdbcOperations jdbc;

@@ -32,9 +32,9 @@ final class GivenTables {
   private static final Map<String, String> SQL_TYPES =
       Map.of("INTEGER", "INT64", "FLOAT", "FLOAT64", "BOOLEAN", "BOOL", "STRUCT", "RECORD");
 
-  private static final Pattern GEOGRAPHY_FUNCTION = Pattern.compile("(?i)\\b(ST|S2)_\\w+\\s*\\(");
+  private static final Pattern GEOGRAPHY_FUNCTION = Pattern.compile("(?iU)\\b(ST|S2)_\\w+\\s*\\(");
 
-  private static final Pattern CONDITIONS = Pattern.compile("(?i)\\b(?:WHERE|AND|OR|ON)\\b");
+  private static final Pattern CONDITIONS = Pattern.compile("(?iU)\\b(?:WHERE|AND|OR|ON)\\b");
 
   /** A hidden field in each test row. It holds the time to use for timestamps the row omits. */
   private static final String ARRIVAL = "twinbox arrival";
@@ -54,7 +54,7 @@ final class GivenTables {
     timeFilter =
         CONDITIONS
             .splitAsStream(text.uncommented())
-            .filter(condition -> condition.matches("(?is).*@(since|until)\\b.*"))
+            .filter(condition -> condition.matches("(?isU).*@(since|until)\\b.*"))
             .collect(Collectors.joining(" "));
   }
 
@@ -172,7 +172,7 @@ final class GivenTables {
    * test row needs a value in the column, or the query would filter the row out.
    */
   private boolean isFiltered(String column) {
-    return timeFilter.matches("(?is).*\\b%s\\b.*".formatted(Pattern.quote(column)));
+    return timeFilter.matches("(?isU).*\\b%s\\b.*".formatted(Pattern.quote(column)));
   }
 
   /**

@@ -55,10 +55,10 @@ public record UnmatchedXPaths(Set<String> targets) {
 
   private static boolean readsUnguarded(String condition, String target) {
     String kind = StringHelper.before(target, ".", "").replace("exchangeProperty", "propert");
-    String name = "\\b" + Pattern.quote(StringHelper.after(target, ".", target));
-    return condition.matches("(?is).*%s\\b.*".formatted(name))
+    String name = "(?U)\\b" + Pattern.quote(StringHelper.after(target, ".", target));
+    return condition.matches("(?isU).*%s\\b.*".formatted(name))
         && !condition.matches(
-            "(?is).*%s\\w*\\W+%s(,\\s*[\\w.]+)?\\W*\\s[!=]=\\s*(null|true|false)\\b.*"
+            "(?isU).*%s\\w*\\W+%s(,\\s*[\\w.]+)?\\W*\\s[!=]=\\s*(null|true|false)\\b.*"
                 .formatted(kind, name));
   }
 

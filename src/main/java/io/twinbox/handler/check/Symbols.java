@@ -28,7 +28,7 @@ final class Symbols {
 
   private static final Pattern CHANGING =
       Pattern.compile(
-          "^(string:|long:)?(uuid|random|exchangeId|id$|messageId|messageTimestamp|thread(Id|Name)|host[nN]ame)"
+          "(?U)^(string:|long:)?(uuid|random|exchangeId|id$|messageId|messageTimestamp|thread(Id|Name)|host[nN]ame)"
               + "|^date(-with-timezone)?:(now|millis|exchangeCreated)|^exchange\\.(getE|e)xchangeId"
               + "|env[.:](HOSTNAME|POD_NAME)|CamelCorrelationId|CamelGooglePubsub(MessageId|PublishTime)"
               + "|\\bjava\\..*\\b(random\\w*|now|currentTimeMillis|nanoTime)\\b");
@@ -36,7 +36,7 @@ final class Symbols {
   /** Matches a column of a lookup that is random or has the time. Group 1 is its name. */
   private static final Pattern CHANGING_COLUMN =
       Pattern.compile(
-          "(?is)\\b(?:(?:gen_random_\\w+|uuid_generate_v[14]\\w*|uuidv[47]|random|now|clock_timestamp)\\s*\\(|current_(?:date|time|timestamp)\\b)"
+          "(?isU)\\b(?:(?:gen_random_\\w+|uuid_generate_v[14]\\w*|uuidv[47]|random|now|clock_timestamp)\\s*\\(|current_(?:date|time|timestamp)\\b)"
               + ".*?(?:\\bAS\\s+\"?(\\w+)\"?\\s*(?:,|\\z)|\\z)");
 
   private static final Pattern INNERMOST = Pattern.compile(Names.START + "([^{}]*)}");
@@ -90,7 +90,7 @@ final class Symbols {
 
   /** Returns the result of a lookup, with a field for each column that can change. */
   String lookUp(String sql) {
-    String columns = sql.split("(?i)\\bFROM\\s+[\\w.\"]++(?!\\s*[()])|\\bWHERE\\b", 2)[0];
+    String columns = sql.split("(?iU)\\bFROM\\s+[\\w.\"]++(?!\\s*[()])|\\bWHERE\\b", 2)[0];
     return CHANGING_COLUMN
         .matcher(columns)
         .results()
@@ -123,7 +123,7 @@ final class Symbols {
 
   private static String field(String value, String name) {
     Matcher field =
-        Pattern.compile("\\b%s\"?\\s*[:,]\\s*\"?([^,\")]*)".formatted(name)).matcher(value);
+        Pattern.compile("(?U)\\b%s\"?\\s*[:,]\\s*\"?([^,\")]*)".formatted(name)).matcher(value);
     return field.find() ? field.group(1) : symbol(value + name, false);
   }
 }

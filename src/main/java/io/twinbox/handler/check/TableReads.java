@@ -21,16 +21,16 @@ public final class TableReads {
 
   /** Excludes the arguments of functions such as extract(year FROM day). */
   private static final Pattern QUERY =
-      Pattern.compile("(?i)\\b(SELECT|UPDATE|DELETE|MERGE|TABLE|JOIN)\\b");
+      Pattern.compile("(?iU)\\b(SELECT|UPDATE|DELETE|MERGE|TABLE|JOIN)\\b");
 
   private static final Pattern SOURCES =
       Pattern.compile(
-          "(?is)(?:\\b(?:DELETE|DISTINCT)\\s+FROM\\b|\\b(?:FROM|JOIN|USING|(?<!(?:CREATE|TEMP|TEMPORARY|DROP|TRUNCATE)\\s{1,9})TABLE)\\b(.*?)(?=\\b(?:JOIN|WHERE|GROUP|ORDER|HAVING|WINDOW|RETURNING|UNION|EXCEPT|INTERSECT|CONFLICT|WHEN)\\b|;|$))");
+          "(?isU)(?:\\b(?:DELETE|DISTINCT)\\s+FROM\\b|\\b(?:FROM|JOIN|USING|(?<!(?:CREATE|TEMP|TEMPORARY|DROP|TRUNCATE)\\s{1,9})TABLE)\\b(.*?)(?=\\b(?:JOIN|WHERE|GROUP|ORDER|HAVING|WINDOW|RETURNING|UNION|EXCEPT|INTERSECT|CONFLICT|WHEN)\\b|;|$))");
 
   /** Matches a name that no arguments follow, and so is not a function. */
   private static final Pattern TABLE =
       Pattern.compile(
-          "(?is)\\s*+(?:(?:ONLY|LATERAL)\\b\\s*)?+(?!ROWS\\s+FROM)((?>NAME(?:\\s*\\.\\s*NAME)*))(?!\\s*@)"
+          "(?isU)\\s*+(?:(?:ONLY|LATERAL)\\b\\s*)?+(?!ROWS\\s+FROM)((?>NAME(?:\\s*\\.\\s*NAME)*))(?!\\s*@)"
               .replace("NAME", NAME));
 
   private static final Pattern WITH_QUERY =
@@ -41,13 +41,13 @@ public final class TableReads {
   private static final String CHANGED =
       "\\s+(?:ONLY\\s+)?(?:NAME\\.)?(?>(NAME))".replace("NAME", NAME);
   private static final Pattern SEARCH =
-      Pattern.compile("(?i)\\b(?:UPDATE|DELETE\\s+FROM)" + CHANGED);
+      Pattern.compile("(?iU)\\b(?:UPDATE|DELETE\\s+FROM)" + CHANGED);
   private static final Pattern PLAIN_INSERT =
-      Pattern.compile("(?i)\\bINSERT\\s+INTO" + CHANGED + "(?![^;]*\\bON\\s+CONFLICT\\b)");
+      Pattern.compile("(?iU)\\bINSERT\\s+INTO" + CHANGED + "(?![^;]*\\bON\\s+CONFLICT\\b)");
 
   private static final Pattern LOCK =
       Pattern.compile(
-          "(?i)\\bFOR\\s+(NO\\s+KEY\\s+|KEY\\s+)?(UPDATE|SHARE)\\b|(^|;)\\s*LOCK\\b|\\bpg_(try_)?advisory_(xact_)?lock");
+          "(?iU)\\bFOR\\s+(NO\\s+KEY\\s+|KEY\\s+)?(UPDATE|SHARE)\\b|(^|;)\\s*LOCK\\b|\\bpg_(try_)?advisory_(xact_)?lock");
 
   private TableReads() {}
 
@@ -65,7 +65,7 @@ public final class TableReads {
   private static boolean insertsWhereItHasSearched(String code) {
     Set<String> searched = names(SEARCH, code);
     return names(PLAIN_INSERT, code).stream().anyMatch(searched::contains)
-        || code.matches("(?is).*\\bNOT\\s+MATCHED\\b[^;]*\\bINSERT\\b.*");
+        || code.matches("(?isU).*\\bNOT\\s+MATCHED\\b[^;]*\\bINSERT\\b.*");
   }
 
   private static Set<String> names(Pattern pattern, String code) {
@@ -89,7 +89,7 @@ public final class TableReads {
       String body =
           statement.substring(query.end(), SqlText.closingBracket(statement, query.end()));
       if (!body.matches(
-          "(?is).*\\b(FROM|JOIN)\\s+%s(?!\\w).*".formatted(Pattern.quote(query.group(1))))) {
+          "(?isU).*\\b(FROM|JOIN)\\s+%s(?!\\w).*".formatted(Pattern.quote(query.group(1))))) {
         ownNames.add(query.group(1).toLowerCase(Locale.ROOT));
       }
     }

@@ -139,7 +139,7 @@ final class UnconditionalCall {
           sql.getOutputHeader() != null
               || (step instanceof ToDefinition to && to.getVariableReceive() != null);
       return !keepsResult
-          || !new SqlText(sql.getQuery()).code().matches("(?is)\\s*SELECT\\b.*\\bFROM\\b.*");
+          || !new SqlText(sql.getQuery()).code().matches("(?isU)\\s*SELECT\\b.*\\bFROM\\b.*");
     }
     return !step.getShortName().matches(HAS_NO_EFFECT) && !uri.matches("(log|micrometer):.*");
   }

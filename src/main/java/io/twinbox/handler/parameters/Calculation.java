@@ -12,7 +12,7 @@ enum Calculation {
   PASSED;
 
   static final Pattern CAST =
-      Pattern.compile("(?i)::\\s*\\w+(\\s+precision)?(\\s*\\([\\d\\s,-]*\\))?(\\[])?");
+      Pattern.compile("(?iU)::\\s*\\w+(\\s+precision)?(\\s*\\([\\d\\s,-]*\\))?(\\[])?");
 
   /** Matches the functions whose result is NULL if their first argument is. */
   private static final String KEEPS_NULL =

@@ -35,18 +35,18 @@ final class Destinations {
   private static final String INERT = "xid";
 
   private static final Pattern NO_OPERATOR =
-      Pattern.compile("[-+*/%%^] %1$s$|\\b%1$s [-+*/%%^] ".formatted(INERT));
+      Pattern.compile("(?U)[-+*/%%^] %1$s$|\\b%1$s [-+*/%%^] ".formatted(INERT));
 
   private static final Pattern TESTED =
-      Pattern.compile("(?i)(::\\w+|\\s+AS[\\w\\s]+(\\([^()]*\\))?\\))?\\)?\\s+IS\\b");
+      Pattern.compile("(?iU)(::\\w+|\\s+AS[\\w\\s]+(\\([^()]*\\))?\\))?\\)?\\s+IS\\b");
 
   /** Matches the type of a cast that follows a parameter directly. */
   private static final Pattern OWN_CAST =
       Pattern.compile(
-          "(?i)\\s*(?:::|AS\\s)\\s*((?:numeric|decimal)\\s*\\([\\d\\s,-]+\\)|(?:real|float4)\\b)");
+          "(?iU)\\s*(?:::|AS\\s)\\s*((?:numeric|decimal)\\s*\\([\\d\\s,-]+\\)|(?:real|float4)\\b)");
 
   private static final String CHANGED_TABLE =
-      "\\b(?:INTO|(?<!\\b(?:DO|THEN|FOR|KEY)\\s{1,99})UPDATE)\\s+(?:ONLY\\s+)?(NAME(?:\\.NAME)?)"
+      "(?U)\\b(?:INTO|(?<!\\b(?:DO|THEN|FOR|KEY)\\s{1,99})UPDATE)\\s+(?:ONLY\\s+)?(NAME(?:\\.NAME)?)"
           .replace("NAME", SqlText.NAME);
 
   private record Column(String name, String type) {}

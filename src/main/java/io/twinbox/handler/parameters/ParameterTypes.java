@@ -59,11 +59,11 @@ public final class ParameterTypes {
   private static final String UNDETERMINED = "42P18";
   private static final String AMBIGUOUS = "42725";
   private static final Set<String> MISMATCH = Set.of("42804", "42846", "42883");
-  private static final Pattern LITERAL_MINUS = Pattern.compile("\\b\\d+\\s*-");
+  private static final Pattern LITERAL_MINUS = Pattern.compile("(?U)\\b\\d+\\s*-");
   private static final Pattern PARAMETER = Pattern.compile("\\$(\\d+)");
 
   /** Finds parameters of to_json and to_jsonb, whose type errors do not identify the parameter. */
-  private static final Pattern TO_JSON = Pattern.compile("(?is).*\\bto_jsonb?\\s*\\(\\s*");
+  private static final Pattern TO_JSON = Pattern.compile("(?isU).*\\bto_jsonb?\\s*\\(\\s*");
 
   /**
    * The result of asking PostgreSQL to parse a statement.

@@ -30,7 +30,7 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
 
   private static final Pattern IN_LIST =
       Pattern.compile(
-          ".*\\bIN\\s*\\((?!\\s*(?:SELECT|WITH|VALUES|TABLE)\\b)[^()]*",
+          "(?U).*\\bIN\\s*\\((?!\\s*(?:SELECT|WITH|VALUES|TABLE)\\b)[^()]*",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
   /** Matches a positional # or ?, but not an operator such as {@code #>>} or {@code ??}. */
@@ -41,12 +41,12 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
 
   /** Matches SQL keywords that can be next to a parameter, and must not be taken for operands. */
   static final String KEYWORDS =
-      "(?i:all|and|any|as|asc|at|between|by|case|collate|desc|distinct|do|else|end|escape|except|fetch|for|from|group"
+      "(?U)(?i:all|and|any|as|asc|at|between|by|case|collate|desc|distinct|do|else|end|escape|except|fetch|for|from|group"
           + "|having|ilike|in|intersect|is|like|limit|not|offset|on|or|order|overlaps|placing|preceding|returning"
           + "|select|set|similar|some|then|to|union|using|values|when|where|window|zone)\\b";
 
   private static final Pattern LEFT_OPERAND =
-      Pattern.compile("(?:\\b(?!%s)\\w+\\s*|[\"')\\]]\\s*|@)$".formatted(KEYWORDS));
+      Pattern.compile("(?U)(?:\\b(?!%s)\\w+\\s*|[\"')\\]]\\s*|@)$".formatted(KEYWORDS));
 
   private static final Pattern RIGHT_OPERAND =
       Pattern.compile(

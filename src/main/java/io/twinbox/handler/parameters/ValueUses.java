@@ -17,20 +17,21 @@ import java.util.stream.Stream;
  */
 record ValueUses(String code) {
   private static final Pattern AS_TYPE =
-      Pattern.compile("(?i)\\bAS\\s[\\w\\s.\"]+(\\([^()]*\\))?(\\[])?\\s*$");
+      Pattern.compile("(?iU)\\bAS\\s[\\w\\s.\"]+(\\([^()]*\\))?(\\[])?\\s*$");
 
   /** Matches the end of an expression that has an alias without AS. */
-  private static final Pattern BARE_ALIAS = Pattern.compile("(?i)(?<=[)_])\\s+(?!END$)[a-z]\\w*$");
+  private static final Pattern BARE_ALIAS =
+      Pattern.compile("(?iU)(?<=[)_])\\s+(?!END$)\\p{L}\\w*$");
 
   private static final Pattern ALIAS =
-      Pattern.compile("(?i)\\s+(?:AS\\s+)?(?!" + SqlParameters.KEYWORDS + ")([a-z]\\w*)");
+      Pattern.compile("(?iU)\\s+(?:AS\\s+)?(?!" + SqlParameters.KEYWORDS + ")(\\p{L}\\w*)");
 
   private static final Pattern ONLY_PARAMETERS =
       Pattern.compile(
-          "(?i)(?:[\\s,)]|_+\\b|(?:CAST|coalesce)\\s*\\(|(?:AS\\s|::)[\\w\\s]+(?:\\([\\d\\s,]*\\))?)*+");
+          "(?iU)(?:[\\s,)]|_+\\b|(?:CAST|coalesce)\\s*\\(|(?:AS\\s|::)[\\w\\s]+(?:\\([\\d\\s,]*\\))?)*+");
 
   private static final Pattern CLAUSE =
-      Pattern.compile("(?i)\\b(WHERE|HAVING|ON|SELECT|INSERT|UPDATE)\\b");
+      Pattern.compile("(?iU)\\b(WHERE|HAVING|ON|SELECT|INSERT|UPDATE)\\b");
 
   Stream<MatchResult> find(String regex) {
     return Pattern.compile(regex, Pattern.CASE_INSENSITIVE).matcher(code).results();
@@ -49,7 +50,7 @@ record ValueUses(String code) {
    * Returns its position, or -1 if there is none.
    */
   int startOfCalculatedCoalesce(Placeholder value) {
-    for (MatchResult call : find("\\bcoalesce\\s*\\(").toList()) {
+    for (MatchResult call : find("(?U)\\bcoalesce\\s*\\(").toList()) {
       int end = SqlText.closingBracket(code, call.end());
       if (call.end() <= value.start()
           && value.end() <= end
@@ -75,7 +76,7 @@ record ValueUses(String code) {
   /** Returns the whole expression of a value, with its casts, but without its alias. */
   Operand operand(Placeholder value) {
     StringBuilder uncast = new StringBuilder(code);
-    for (MatchResult cast : find("\\b(CAST)\\s*\\(").toList()) {
+    for (MatchResult cast : find("(?U)\\b(CAST)\\s*\\(").toList()) {
       int end = SqlText.closingBracket(code, cast.end());
       Matcher type = AS_TYPE.matcher(code).region(cast.end(), end);
       if (type.find()) {
@@ -100,14 +101,14 @@ record ValueUses(String code) {
       return List.of();
     }
     String source =
-        find("(\\w+)\\s+AS\\s*\\(")
+        find("(?U)(\\w+)\\s+AS\\s*\\(")
             .filter(query -> query.end() <= value.start())
             .map(query -> query.group(1))
             .reduce("", (earlier, last) -> last);
     List<Placeholder> later = new ArrayList<>();
     int end = code.length();
     for (Placeholder use : uses("(?:%s)?".formatted(withQueries()), alias.group(1)).toList()) {
-      boolean isDefinition = code.substring(0, use.start()).matches("(?is).*\\bAS\\s+");
+      boolean isDefinition = code.substring(0, use.start()).matches("(?isU).*\\bAS\\s+");
       if (isDefinition && !later.isEmpty()) {
         // Beyond a query with `amount * 100 AS amount`, the name stands for another value.
         end = Math.min(end, SqlText.closingBracket(code, use.start()));
@@ -130,13 +131,13 @@ record ValueUses(String code) {
 
   /** Matches the qualifiers under which a value can be passed on, as opposed to those of tables. */
   private String withQueries() {
-    return find("(\\w+)\\s+AS\\s*\\(")
+    return find("(?U)(\\w+)\\s+AS\\s*\\(")
         .map(query -> "|" + query.group(1))
         .collect(Collectors.joining("", "(?:excluded", ")\\."));
   }
 
   private Stream<Placeholder> uses(String qualifier, String name) {
-    return find("(?<![\\w.\"])%s\"?%s\\b\"?".formatted(qualifier, Pattern.quote(name)))
+    return find("(?U)(?<![\\w.\"])%s\"?%s\\b\"?".formatted(qualifier, Pattern.quote(name)))
         .map(use -> new Placeholder(use.start(), use.end(), name, false));
   }
 }

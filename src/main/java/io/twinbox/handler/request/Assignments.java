@@ -26,7 +26,7 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
 
   private static final Pattern REFERENCE =
       Pattern.compile(
-          "\\b(?:body\\[?|(variable|header|exchangeProperty)(?:s|As)?[.:\\[(]'?([\\w-]+))");
+          "(?U)\\b(?:body\\[?|(variable|header|exchangeProperty)(?:s|As)?[.:\\[(]'?([\\w-]+))");
 
   private static final Map<String, Format> URL_HEADERS =
       Map.of(

@@ -107,7 +107,7 @@ public final class RequiredValues {
   private static boolean mayRead(ExpressionDefinition value, String header) {
     return !(value instanceof SingleInputTypedExpressionDefinition query)
         || (query.getSource() + " " + Steps.text(query))
-            .matches("(?is).*(\\$|header\\W+)%s\\b.*".formatted(Pattern.quote(header)));
+            .matches("(?isU).*(\\$|header\\W+)%s\\b.*".formatted(Pattern.quote(header)));
   }
 
   private static void check(

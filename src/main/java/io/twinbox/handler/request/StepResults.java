@@ -126,12 +126,12 @@ public final class StepResults {
   /** After such a write, Camel would leave the count of an earlier statement in its header. */
   private static boolean hidesCount(SqlEndpoint sql, String variable) {
     String code = new SqlText(sql.getQuery()).code();
-    return code.matches("(?is)[^;]*\\bRETURNING\\b.*") || (variable != null && !returnsRows(sql));
+    return code.matches("(?isU)[^;]*\\bRETURNING\\b.*") || (variable != null && !returnsRows(sql));
   }
 
   private static boolean returnsRows(SqlEndpoint sql) {
     return SqlText.withoutBrackets(new SqlText(sql.getQuery()).code())
-        .matches("(?is)[^;]*\\bRETURNING\\b.*|(?![^;]*\\b(INSERT|SET|DELETE|MERGE)\\b).*");
+        .matches("(?isU)[^;]*\\bRETURNING\\b.*|(?![^;]*\\b(INSERT|SET|DELETE|MERGE)\\b).*");
   }
 
   /**

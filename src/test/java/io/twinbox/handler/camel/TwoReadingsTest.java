@@ -148,6 +148,7 @@ class TwoReadingsTest {
           setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN setHeader: {name: a, simple: "${header.b == null ? 'a' : 'b'}${header.b != '' ? 'c' : 'd'}"} THEN SELECT ; string()
           setHeader: {name: b, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${headerAs(b,String)} != null", steps: [log: a]} ; =<doc
           setProperty: {name: b, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${exchange.getProperty('b')} != null", steps: [log: a]} ; =<doc
+          setHeader: {name: société, xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${header.société} == ''", steps: [log: a]} ; string()
           setBody: {xpath: {expression: //none, resultType: String}} THEN filter: {simple: "${body} == ''", steps: [log: a]} ; string()
           setHeader: {name: a, xpath: {expression: '/doc/*[1]', resultType: java.math.BigDecimal}} THEN SELECT ; =[5.0]
           setHeader: {name: a, xpath: {expression: //empty, resultType: Double}} THEN SELECT    ; not a number

@@ -43,7 +43,8 @@ class AmountsTest {
             CREATE DOMAIN cents AS numeric(12, 2);
             CREATE TABLE t (id int PRIMARY KEY, n numeric(12, 2), d cents, m money, r real, f float8, i int, big bigint,
                             free numeric, fine numeric(30, 6), list numeric(12, 2)[], note text, "Net Sum" numeric(12, 2));
-            CREATE TABLE gebühr (id int PRIMARY KEY, "limit" numeric(12, 2));
+            CREATE TABLE gebühr (id int PRIMARY KEY, "limit" numeric(12, 2), quantité int, días numeric(12, 2));
+            INSERT INTO gebühr VALUES (9, 500, 500, 500);
             CREATE TABLE wide (id int, n numeric(12, 4));
             INSERT INTO t VALUES (1, 500, 500, 500, 500, 500, 500, 500, 500, 500, '{}', 'a', 500)
             """);
@@ -75,6 +76,7 @@ class AmountsTest {
         "INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET n = t.n + :#a",
         "INSERT INTO t (id, n) SELECT 2, -CAST(:#a AS numeric) UNION ALL SELECT 3, CAST(:#a AS numeric)",
         "INSERT INTO gebühr VALUES (1, :#a)",
+        "UPDATE gebühr SET días = días + :#a",
         "UPDATE t SET n = n + :#a",
         "UPDATE t SET m = m - :#a",
         "UPDATE t SET n = n + coalesce(:#a, 0)",
@@ -185,6 +187,8 @@ class AmountsTest {
         "UPDATE t SET n = n + coalesce(:#a, CAST(:#a AS numeric(12, 2)))",
         "UPDATE t SET note = CASE WHEN CAST(:#a AS numeric) IS NULL THEN 'none' END, n = n + :#a",
         "INSERT INTO gebühr AS g VALUES (1, :#a) ON CONFLICT (id) DO UPDATE SET \"limit\" = g.\"limit\" + excluded.\"limit\"",
+        "INSERT INTO gebühr AS g (id, quantité) VALUES (1, :#a) ON CONFLICT (id) DO UPDATE SET quantité = g.quantité + excluded.quantité",
+        "UPDATE t SET i = i + s.écart FROM (SELECT CAST(:#a AS int) AS écart) AS s",
         "WITH w AS (INSERT INTO wide VALUES (1, :#a) RETURNING *) UPDATE t SET n = t.n + w.n FROM w",
         "WITH p AS (SELECT CAST(:#a AS numeric) a), w AS (INSERT INTO wide SELECT 1, a FROM p) UPDATE t SET n = n + a FROM p",
         "UPDATE t SET i = i + s.a FROM (SELECT CAST(:#a AS int) AS a) AS s",
@@ -207,6 +211,7 @@ class AmountsTest {
   @ValueSource(
       strings = {
         "UPDATE t SET n = :#a, i = i + 1",
+        "UPDATE gebühr SET días = :#a, quantité = quantité + 1",
         "INSERT INTO t (id, n, i) VALUES (1 + 1, :#a, -1)",
         "UPDATE t SET n = n + coalesce(:#a, 0)",
         "UPDATE t SET n = coalesce(n + :#a, n)",
