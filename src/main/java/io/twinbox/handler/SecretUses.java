@@ -128,7 +128,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
       return List.of(Place.PATH, Place.FIELD);
     }
     String text = Steps.text(expression);
-    if (Steps.body(step).contains(expression) && text.matches("(?s)[\\w.\\[\\]-]+=.*")) {
+    if (Steps.body(step).contains(expression) && text.matches("(?sU)[\\w.\\[\\]-]+=.*")) {
       return List.of(Place.FIELD);
     }
     return Json.begins(text)

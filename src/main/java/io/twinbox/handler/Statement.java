@@ -45,14 +45,14 @@ public record Statement(
 
   /** PostgreSQL accepts neither. A colon can also be part of a cast or a slice. */
   private static final Pattern BARE_VALUE =
-      Pattern.compile("((?<=[\\s(,=<>|+*/%-])(?<!\\[[^\\]]{0,99}):[A-Za-z_]\\w*|\\$\\{[^}]*})");
+      Pattern.compile("(?U)((?<=[\\s(,=<>|+*/%-])(?<!\\[[^\\]]{0,99}):[\\p{L}_]\\w*|\\$\\{[^}]*})");
 
-  private static final Pattern FIELD_OF_FIELD = Pattern.compile("(:#\\w+\\.\\w+)");
+  private static final Pattern FIELD_OF_FIELD = Pattern.compile("(?U)(:#\\w+\\.\\w+)");
 
   /** Nothing else in a text can only mean a value. */
   private static final Pattern QUOTED_VALUE =
       Pattern.compile(
-          "(?U)'%?(:#[A-Za-z_]\\w*|(?::#)?\\$\\{(?:body|header|variable|exchangeProperty)\\b[^}]*})%?'");
+          "(?U)'%?(:#[\\p{L}_]\\w*|(?::#)?\\$\\{(?:body|header|variable|exchangeProperty)\\b[^}]*})%?'");
 
   private static final Set<String> UNKNOWN_PARAMETER_TYPE = Set.of("42P08", "42P18", "42725");
 

@@ -226,6 +226,7 @@ class HandlerGuardTest {
             + " | 6: `expression` is a second expression,",
         "- log: a~  setBody:~    constant: b | 4: Node should have only have 1 key",
         "- to: sql:insert into a values (':#id') | 4: `:#id` is inside a string,",
+        "- to: sql:insert into a values (':#état') | 4: `:#état` is inside a string,",
         "- to: sql:insert into a values (:id, b::text) | 4: `:id` is not replaced by a value. Write `:#name`",
         "- to: sql:insert into a values ('${body[b]}') | 4: `${body[b]}` is inside a string,",
         "- to: sql:select :#${body[total} | 4: a square bracket is missing in `${body[total}`",

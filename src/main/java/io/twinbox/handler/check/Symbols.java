@@ -41,7 +41,7 @@ final class Symbols {
 
   private static final Pattern INNERMOST = Pattern.compile(Names.START + "([^{}]*)}");
   private static final Pattern PLAIN =
-      Pattern.compile("(?:body|\\w+[.:][\\w-]+|headers?\\['?[\\w-]+'?])(?:\\['?([\\w-]+)'?])?");
+      Pattern.compile("(?U)(?:body|\\w+[.:][\\w-]+|headers?\\['?[\\w-]+'?])(?:\\['?([\\w-]+)'?])?");
 
   /** The values by kind and name, such as "header.id". */
   final Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

@@ -32,7 +32,7 @@ final class TemplateCheck {
    * a rendered template, because Twinbox can still escape the template's values afterwards.
    */
   private static final Pattern KEEPS_PIECES =
-      Pattern.compile("(?s)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html|xml)\\(.*)}( ?\\?:.*)?");
+      Pattern.compile("(?sU)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html|xml)\\(.*)}( ?\\?:.*)?");
 
   /** Matches values that cannot contain markup, or that have been escaped already. */
   private static final Pattern HARMLESS =
@@ -44,7 +44,7 @@ final class TemplateCheck {
       Pattern.compile("(?s)\\$\\{iif\\(.*,\\s*'?<\\p{L}[^,$]*>'?\\s*(,.*)?\\)}");
 
   /** Matches the punctuation that marks a text as JSON, form data or a URL. */
-  private static final Pattern STRUCTURE = Pattern.compile("\"\\s*:|^[{/]|[\\w\\]]=|://");
+  private static final Pattern STRUCTURE = Pattern.compile("(?U)\"\\s*:|^[{/]|[\\w\\]]=|://");
 
   private final List<ProcessorDefinition<?>> steps;
   private final Assignments assignments;

@@ -45,7 +45,7 @@ final class UnconditionalCall {
    * condition only requires that value to exist.
    */
   private static final Pattern VALUE =
-      Pattern.compile("[.\\[{]['\"]?([\\w-]+)['\"]?]?}( != (?:null|''))?");
+      Pattern.compile("(?U)[.\\[{]['\"]?([\\w-]+)['\"]?]?}( != (?:null|''))?");
 
   private final CamelContext camel;
 

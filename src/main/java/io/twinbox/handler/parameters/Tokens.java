@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** The words and signs of SQL code. An index outside the code has an empty token. */
 record Tokens(List<MatchResult> all) {
-  private static final Pattern TOKEN = Pattern.compile("(?U)\\w+|::|\\S");
+  private static final Pattern TOKEN = Pattern.compile("[\\w\\P{ASCII}]+|::|\\S");
   private static final Pattern BOUNDARY = Pattern.compile("[,;=<>!]|" + SqlParameters.KEYWORDS);
 
   Tokens(String code) {
@@ -24,7 +24,7 @@ record Tokens(List<MatchResult> all) {
   }
 
   boolean isName(int i) {
-    return get(i).matches("(?U)\\w+") && !BOUNDARY.matcher(get(i)).matches();
+    return get(i).matches("[\\w\\P{ASCII}]+") && !BOUNDARY.matcher(get(i)).matches();
   }
 
   /**

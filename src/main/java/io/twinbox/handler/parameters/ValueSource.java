@@ -19,7 +19,7 @@ final class ValueSource {
 
   private static final Pattern PATH =
       Pattern.compile(
-          "\\$(?:simple)?\\{(body|(?:header|variable|exchangeProperty)\\.\\w+)((?:\\[[\\w-]+])+)}");
+          "(?U)\\$(?:simple)?\\{(body|(?:header|variable|exchangeProperty)\\.\\w+)((?:\\[[\\w-]+])+)}");
 
   private final String name;
 

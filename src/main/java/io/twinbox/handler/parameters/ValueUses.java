@@ -137,7 +137,8 @@ record ValueUses(String code) {
   }
 
   private Stream<Placeholder> uses(String qualifier, String name) {
-    return find("(?U)(?<![\\w.\"])%s\"?%s\\b\"?".formatted(qualifier, Pattern.quote(name)))
+    return find("(?U)(?<![\\w.\"])%s\"?%s(?![\\w$\\P{ASCII}])\"?"
+            .formatted(qualifier, Pattern.quote(name)))
         .map(use -> new Placeholder(use.start(), use.end(), name, false));
   }
 }

@@ -22,7 +22,7 @@ import org.apache.camel.support.builder.ExpressionBuilder;
 /** Makes the steps that build a request's URL or body escape the values that they insert. */
 final class RequestValues {
 
-  private static final Pattern FORM = Pattern.compile("[\\w.%&\\[\\]-]+=");
+  private static final Pattern FORM = Pattern.compile("(?U)[\\w.%&\\[\\]-]+=");
   private static final Pattern KEY_FIELD =
       Pattern.compile(Texts.KEY_NAME + "[\\s\"':,=>]+[^,&\"<]*");
   private static final Pattern MAY_BE_JSON = Pattern.compile("(?s)\\{.*}|\\[.*]|\".*\"");

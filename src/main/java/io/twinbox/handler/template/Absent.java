@@ -32,7 +32,7 @@ public record Absent(String source, Reason reason) {
 
   private static final Pattern NAMED = Pattern.compile(PROPERTY + "(\\w+)\\.(.+)");
 
-  private static final String MENTION = "(?is).*%s(s|As)?[.:\\[('\" ]+(%s(?![\\w-])|\\$).*";
+  private static final String MENTION = "(?isU).*%s(s|As)?[.:\\[('\" ]+(%s(?![\\w-])|\\$).*";
 
   private static final String DEFERRED = "twinboxDeferred";
 

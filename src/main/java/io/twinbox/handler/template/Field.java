@@ -18,11 +18,12 @@ record Field(String source, String rootName, Expression root, List<String> keys)
   /** Matches a reference to a field, unless {@code ?:} follows and gives the field a default. */
   private static final Pattern PATH =
       Pattern.compile(
-          "\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??(?:\\[[^\\]$]+]|\\.get\\([^)$]+\\)))+|(?=}))[^{}]*}(?!.* \\?: )");
+          "(?U)\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??(?:\\[[^\\]$]+]|\\.get\\([^)$]+\\)))+|(?=}))[^{}]*}(?!.* \\?: )");
 
   private static final String HEADERS = "headers";
 
-  private static final Pattern HEADER = Pattern.compile("\\$\\{headers?[.:]([\\w-]+)}(?!.* \\?: )");
+  private static final Pattern HEADER =
+      Pattern.compile("(?U)\\$\\{headers?[.:]([\\w-]+)}(?!.* \\?: )");
 
   private static final Pattern KEY =
       Pattern.compile("(?:\\[|\\.get\\()['\"]?(.*?)['\"]?[\\])](?=[?.\\[]|$)");

@@ -43,8 +43,8 @@ class AmountsTest {
             CREATE DOMAIN cents AS numeric(12, 2);
             CREATE TABLE t (id int PRIMARY KEY, n numeric(12, 2), d cents, m money, r real, f float8, i int, big bigint,
                             free numeric, fine numeric(30, 6), list numeric(12, 2)[], note text, "Net Sum" numeric(12, 2));
-            CREATE TABLE gebühr (id int PRIMARY KEY, "limit" numeric(12, 2), quantité int, días numeric(12, 2));
-            INSERT INTO gebühr VALUES (9, 500, 500, 500);
+            CREATE TABLE gebühr (id int PRIMARY KEY, "limit" numeric(12, 2), quantité int, m² int, días numeric(12, 2));
+            INSERT INTO gebühr VALUES (9, 500, 500, 500, 500);
             CREATE TABLE wide (id int, n numeric(12, 4));
             INSERT INTO t VALUES (1, 500, 500, 500, 500, 500, 500, 500, 500, 500, '{}', 'a', 500)
             """);
@@ -188,6 +188,7 @@ class AmountsTest {
         "UPDATE t SET note = CASE WHEN CAST(:#a AS numeric) IS NULL THEN 'none' END, n = n + :#a",
         "INSERT INTO gebühr AS g VALUES (1, :#a) ON CONFLICT (id) DO UPDATE SET \"limit\" = g.\"limit\" + excluded.\"limit\"",
         "INSERT INTO gebühr AS g (id, quantité) VALUES (1, :#a) ON CONFLICT (id) DO UPDATE SET quantité = g.quantité + excluded.quantité",
+        "INSERT INTO gebühr AS g (id, m²) VALUES (1, :#a) ON CONFLICT (id) DO UPDATE SET m² = g.m² + excluded.m²",
         "UPDATE t SET i = i + s.écart FROM (SELECT CAST(:#a AS int) AS écart) AS s",
         "WITH w AS (INSERT INTO wide VALUES (1, :#a) RETURNING *) UPDATE t SET n = t.n + w.n FROM w",
         "WITH p AS (SELECT CAST(:#a AS numeric) a), w AS (INSERT INTO wide SELECT 1, a FROM p) UPDATE t SET n = n + a FROM p",

@@ -103,6 +103,7 @@ class KeysTest extends CallRouteFixture {
         "$KEY '${uuid}'} ;; to: PROVIDER/a?httpMethod=GET ;; $KEY '${header.a}'} ;; setBody: {constant: '{}'} ;; $POST",
         "setHeader: {name: X-Request-Id, simple: '${uuid}'} ;; log: '${header.X-Request-Id}' ;; removeHeader: X-Request-Id ;; $POST",
         "to: {uri: 'sql:SELECT id, now() AS at FROM a WHERE b < now()?outputType=SelectOne', variableReceive: a} ;; $KEY '${variable.a[id]}'} ;; $POST",
+        "to: {uri: 'sql:SELECT id, now() AS at FROM a WHERE b < now()?outputType=SelectOne', variableReceive: données} ;; $KEY '${variable.données[id]}'} ;; $POST",
         "$PAYPAL '$EVENT/a'} ;; $POST ;; $PAYPAL '$EVENT/b'} ;; $OTHER",
         "setBody: {simple: '${map(idempotency_key, $EVENT/a)}'} ;; $POST ;; setBody: {simple: '{\"idempotency_key\": \"$EVENT/b\"}'} ;; $OTHER",
         "setBody: {constant: grant_type=password} ;; to: PROVIDER/auth ;; $POST",

@@ -82,8 +82,10 @@ class RequestValuesTest extends CallRouteFixture {
           body := {"event": ${body} }                               | "1, 2" | {"event": {"v":"1, 2"} }
           body := {"a": ${optional($V)}, "b": 1}                    | null  | {"a": null, "b": 1}
           FORM ;; a := a=$V&b=1 ;; body := $A                       | "&b=2+%" | a=%26b=2%2B%25&b=1
+          FORM ;; é := a=$V&b=1 ;; body := ${variable.é}            | "&b=2+%" | a=%26b=2%2B%25&b=1
           FORM ;; a := &b=$V ;; a := $A&b=$V ;; body := a=1$A     | "&c"  | a=1&b=%26c&b=%26c
           FORM ;; body := $V=1                                      | "a=2&b" | a%3D2%26b=1
+          FORM ;; body := libellé=$V&b=1                            | "&b=2" | libellé=%26b%3D2&b=1
           FORM ;; a := b=$V ;; body := a=1&$A                       | "&c"  | a=1&b=%26c
           FORM ;; body := payload={"text": "$V"}                    | "\\"&" | payload={"text": "%5C%22%26"}
           a := <p> ;; b := </p> ;; body := $A$V$B                   | "<b>" | <p>&lt;b&gt;</p>
