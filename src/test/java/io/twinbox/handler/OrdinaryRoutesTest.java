@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** Tries routes that follow Camel's documentation, and were written without Twinbox's manual. */
+@Tag("slow")
 class OrdinaryRoutesTest {
 
   private static final DataSource DATABASE = TwinboxTest.dataSource(TwinboxTest.createDatabase());
