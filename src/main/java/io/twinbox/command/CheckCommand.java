@@ -184,6 +184,9 @@ final class CheckCommand implements Callable<Integer> {
     } else if (mistakes.isEmpty() && check.hasUnknownSql()) {
       notChecked(folder, "the handler's SQL", UNSET);
     }
+    check
+        .runMode()
+        .ifPresent(it -> remarks.note("%s: the handler %s".formatted(folder, it.description())));
     return mistakes;
   }
 

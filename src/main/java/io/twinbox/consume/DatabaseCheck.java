@@ -7,7 +7,6 @@ import io.twinbox.errors.StartupException;
 import java.util.List;
 import org.postgresql.jdbc.AutoSave;
 import org.postgresql.jdbc.PgConnection;
-import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
@@ -35,7 +34,5 @@ class DatabaseCheck {
     if (!findings.isEmpty()) {
       throw new StartupException(findings);
     }
-    jdbc.queryForList(SqlResources.read("sql/consume/check-isolation.sql"), String.class)
-        .forEach(LoggerFactory.getLogger("io.twinbox.startup")::warn);
   }
 }

@@ -73,6 +73,9 @@ final class Delivery implements SafeCopyProperty {
    */
   boolean callUnfinished;
 
+  /** Whether the consumer's other messages wait for this one's transaction. */
+  boolean runsAlone;
+
   private long memory;
   private boolean keepsOrder = true;
   private boolean mayShare;

@@ -1,50 +1,107 @@
 package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
-import io.twinbox.config.TopicSettings;
 import io.twinbox.database.GuardedTransactionManager;
 import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.HandlerSql;
+import io.twinbox.handler.RunMode;
+import io.twinbox.handler.tree.Concurrency.Mode;
+import io.twinbox.handler.tree.TableVersions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/**
- * Runs a handler that reads a table without a lock at the isolation level SERIALIZABLE. Otherwise,
- * two messages could read the same balance, and one would overwrite the other's change.
- */
+/** Knows how the handler has to run, and decides again when it or one of its tables has changed. */
 @Component
 @ConditionalOnRouteSet("consume")
 class HandlerIsolation {
-  private static final String SETTING = "spring.datasource.hikari.transaction-isolation";
+
+  private static final Logger log = LoggerFactory.getLogger("io.twinbox.consume");
+
+  private record Decision(ConsumerFolder folder, RunMode mode, TableVersions.Snapshot tables) {}
 
   private final Environment settings;
-  private volatile boolean isSerializable;
+  private final JdbcTemplate jdbc;
+  private volatile ConsumerFolder folder;
+  private volatile Decision decision;
 
-  HandlerIsolation(Environment settings) {
+  HandlerIsolation(Environment settings, JdbcTemplate jdbc) {
     this.settings = settings;
+    this.jdbc = jdbc;
   }
 
   @EventListener
-  void loaded(ConsumerFolder folder) {
-    isSerializable = !TopicSettings.isSet(settings, SETTING) && folder.readsWithoutLock();
-    if (isSerializable) {
-      LoggerFactory.getLogger("io.twinbox.consume")
-          .info(
-              "The handler of {} reads a table without a lock, so it runs at the isolation level SERIALIZABLE (docs/handlers.md#concurrent-messages).",
-              settings.getProperty("twinbox.consumer"));
+  void loaded(ConsumerFolder loaded) {
+    folder = loaded;
+  }
+
+  /** Returns how the handler has to run now. Call this outside a transaction. */
+  RunMode current() {
+    TableVersions versions = TableVersions.of(folder.camel());
+    if (versions.areDue()) {
+      withConnection(session -> {
+        versions.renew(session);
+        return null;
+      });
     }
+    return isCurrent() ? decision.mode : decideOnce();
+  }
+
+  private boolean isCurrent() {
+    Decision known = decision;
+    return known != null && known.folder.equals(folder) && !known.tables.isOutdated();
+  }
+
+  private synchronized RunMode decideOnce() {
+    ConsumerFolder of = folder;
+    return isCurrent()
+        ? decision.mode
+        : withConnection(session -> decide(of, new HandlerSql(of.statements(), session), session));
+  }
+
+  private RunMode withConnection(ConnectionCallback<RunMode> work) {
+    return jdbc.execute(work);
+  }
+
+  synchronized RunMode decide(ConsumerFolder of, HandlerSql sql, Connection session)
+      throws SQLException {
+    RunMode mode = of.runMode(sql, settings);
+    if (decision == null || !decision.mode.description().equals(mode.description())) {
+      log.info(
+          "The handler of {} {}.", settings.getProperty("twinbox.consumer"), mode.description());
+    }
+    decision =
+        new Decision(of, mode, TableVersions.of(of.camel()).snapshot(mode.handler(), session));
+    return mode;
   }
 
   /**
-   * Runs work that applies or stores messages. Storing must be serializable too. Otherwise, a
-   * handler would miss a message that is stored behind its own after its snapshot, and not wake it.
+   * Runs work that applies or stores messages. Beside a serializable handler, storing must be
+   * serializable too. Otherwise, the handler would miss a message that is stored behind its own
+   * after its snapshot, and not wake it.
    */
   void run(Runnable work) {
-    if (isSerializable) {
-      GuardedTransactionManager.serializably(work);
-    } else {
+    Runnable restore = GuardedTransactionManager.use(this::setLevel);
+    try {
       work.run();
+    } finally {
+      restore.run();
+    }
+  }
+
+  /** Sets the level for one transaction. Spring would need three round trips for the session. */
+  private void setLevel(Connection transaction) throws SQLException {
+    if (decision != null && decision.mode.mode() == Mode.SERIALIZABLE) {
+      try (Statement set = transaction.createStatement()) {
+        set.execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE");
+      }
     }
   }
 }

@@ -35,6 +35,9 @@ class LockWaits {
 
   private static final Duration MAX_WAIT = Duration.ofMillis(500);
 
+  /** The limit for a message that runs alone, and so keeps all others waiting. */
+  static final Duration MAX_WAIT_IN_TURN = Duration.ofMillis(300);
+
   /**
    * The lock wait limit for a transaction that applies a batch of messages. It is shorter, because
    * two batches deadlock if they change the same rows in a different order.
@@ -86,8 +89,10 @@ class LockWaits {
         pids.computeIfAbsent(
             session(connection),
             session -> jdbc.sql("SELECT pg_backend_pid()").query(Integer.class).single());
-    Duration maxWait = delivery == null ? MAX_BATCH_WAIT : MAX_WAIT;
-    boolean mayWaitLonger = delivery != null && delivery.isStored() && maxTransactions > 1;
+    Duration maxWait =
+        delivery == null ? MAX_BATCH_WAIT : delivery.runsAlone ? MAX_WAIT_IN_TURN : MAX_WAIT;
+    boolean mayWaitLonger =
+        delivery != null && delivery.isStored() && !delivery.runsAlone && maxTransactions > 1;
     running.put(pid, new Transaction(pid, System.nanoTime(), maxWait, mayWaitLonger));
     TransactionSynchronizationManager.registerSynchronization(
         new TransactionSynchronization() {

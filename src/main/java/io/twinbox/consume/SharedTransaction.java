@@ -30,13 +30,18 @@ class SharedTransaction {
 
   private final TransactionTemplate transaction;
   private final Inbox inbox;
+  private final Turns turns;
   private final int maxSize;
   private volatile int size;
 
   SharedTransaction(
-      PlatformTransactionManager transactions, Inbox inbox, ConsumeProperties properties) {
+      PlatformTransactionManager transactions,
+      Inbox inbox,
+      Turns turns,
+      ConsumeProperties properties) {
     this.transaction = new TransactionTemplate(transactions);
     this.inbox = inbox;
+    this.turns = turns;
     this.maxSize = properties.batchSize();
     this.size = Math.min(MIN_SIZE, maxSize);
   }
@@ -51,8 +56,10 @@ class SharedTransaction {
    * Returns the applied messages, or an empty set if the transaction fails.
    */
   Set<Delivery> apply(List<Delivery> messages) {
-    long start = System.nanoTime();
+    Runnable endTurn = () -> {};
     try {
+      endTurn = turns.take();
+      long start = System.nanoTime();
       Set<Delivery> applied =
           transaction.execute(status -> {
             List<Delivery> notHeldBack = inbox.takeKeys(messages);
@@ -68,6 +75,8 @@ class SharedTransaction {
           Causes.describe(e));
       resize(false);
       return Set.of();
+    } finally {
+      endTurn.run();
     }
   }
 

@@ -1,16 +1,22 @@
 package io.twinbox.consume;
 
 import io.twinbox.errors.Causes;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.RetryException;
 import io.twinbox.handler.ConsumerFolder;
-import io.twinbox.handler.Statement;
+import io.twinbox.handler.HandlerSql;
 import io.twinbox.handler.StatementFit;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.event.EventListener;
-import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -29,23 +35,23 @@ class StatementCheck implements HealthIndicator {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.startup");
 
   private final JdbcTemplate jdbc;
-  private final boolean isOn;
-  private volatile List<Statement> statements = List.of();
+  private final ObjectProvider<HandlerIsolation> isolation;
+  private volatile ConsumerFolder folder;
   private volatile String problem = "";
   private boolean hasPassed;
 
-  StatementCheck(JdbcTemplate jdbc, Environment settings) {
+  StatementCheck(JdbcTemplate jdbc, ObjectProvider<HandlerIsolation> isolation) {
     this.jdbc = jdbc;
-    this.isOn = settings.getRequiredProperty("twinbox.consume.check-statements", Boolean.class);
+    this.isolation = isolation;
   }
 
   @EventListener
-  void loaded(ConsumerFolder folder) {
-    statements = folder.statements();
+  void loaded(ConsumerFolder loaded) {
+    folder = loaded;
   }
 
   synchronized boolean passes() {
-    if (!isOn || hasPassed) {
+    if (hasPassed || folder == null) {
       return true;
     }
     boolean hasWaited = !problem.isEmpty();
@@ -60,17 +66,26 @@ class StatementCheck implements HealthIndicator {
   }
 
   private String findProblem() {
-    ConnectionCallback<String> check = session -> StatementFit.describeMisfits(statements, session);
     try {
-      String misfits = jdbc.execute(check);
-      return misfits.isEmpty()
-          ? ""
-          : "This consumer takes no messages and is not ready, because its statements do not fit the database. It starts automatically once they do. If the statements work despite this check, for example because a function changes the role, set twinbox.consume.check-statements=false.\n"
-              + misfits;
-    } catch (DataAccessException e) {
+      return jdbc.execute((ConnectionCallback<String>) this::findProblem);
+    } catch (DataAccessException | RetryException e) {
       return "This process is not ready, because it cannot check its statements: "
           + Causes.describe(e);
     }
+  }
+
+  private String findProblem(Connection session) throws SQLException {
+    HandlerSql sql = new HandlerSql(folder.statements(), session);
+    List<Finding> findings = new ArrayList<>(sql.mistakes(folder.checksStatements()));
+    if (folder.checksStatements()) {
+      findings.addAll(StatementFit.misfits(sql, session));
+    }
+    if (findings.isEmpty()) {
+      isolation.getObject().decide(folder, sql, session);
+      return "";
+    }
+    return "This consumer takes no messages and is not ready, because its statements do not fit the database. It starts automatically once they do. If the statements work despite this check, for example because a function changes the role, set twinbox.consume.check-statements=false.\n"
+        + findings.stream().map(Finding::toString).distinct().collect(Collectors.joining("\n"));
   }
 
   @Override

@@ -54,6 +54,9 @@ public final class Causes {
     if (SqlState.isTemporaryTableDenied(root)) {
       return NO_TEMPORARY_TABLES;
     }
+    if (SqlState.isOutOfPredicateLocks(root)) {
+      return "PostgreSQL is out of shared memory for serializable transactions, which it has to remember while an earlier one is open. Find that one with `SELECT pid, usename, application_name, xact_start FROM pg_stat_activity WHERE backend_xmin IS NOT NULL ORDER BY xact_start`, and end it. If none is old, raise max_pred_locks_per_transaction";
+    }
     if (root instanceof PSQLException
         && SqlState.isDataException(root)
         && String.valueOf(root.getMessage()).startsWith("Bad value for type double")) {

@@ -39,6 +39,7 @@ public final class SqlState {
     return !isRaised(failure)
         && (any(failure, TRANSIENT)
             || isForeignSession(failure)
+            || Causes.any(failure, SqlState::isOutOfPredicateLocks)
             || Causes.any(failure, SQLTransientConnectionException.class::isInstance)
             || Causes.any(failure, SqlState::isEvicted)
             // The commit on a lost connection has no code. One that a trigger refused has.
@@ -95,6 +96,14 @@ public final class SqlState {
 
   public static boolean isSerializationFailure(Throwable failure) {
     return any(failure, "40001"::equals);
+  }
+
+  /** Whether PostgreSQL has no room left to track what serializable transactions have read. */
+  public static boolean isOutOfPredicateLocks(Throwable failure) {
+    return failure instanceof PSQLException e
+        && "53200".equals(e.getSQLState())
+        && e.getServerErrorMessage() != null
+        && "predicate.c".equals(e.getServerErrorMessage().getFile());
   }
 
   public static boolean isLockTimeout(Throwable failure) {

@@ -1,10 +1,12 @@
 package io.twinbox.files;
 
 import io.twinbox.errors.Finding;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Recognises the comments and string literals in SQL by the database's rules, so that a search for
@@ -16,9 +18,6 @@ public final class SqlText {
     POSTGRESQL,
     BIGQUERY
   }
-
-  /** Matches a name in PostgreSQL's {@link #code}, with or without quotes. */
-  public static final String NAME = "(?:[\\w$\\P{ASCII}]+|\"[^\"]*\")";
 
   /** Matches the words that callers search for, which mean nothing inside a quoted name. */
   private static final Pattern KEYWORD =
@@ -66,18 +65,18 @@ public final class SqlText {
     return outer.equals(code) ? code : withoutBrackets(outer);
   }
 
-  /** Returns the position of the round bracket that closes the one before {@code start}. */
-  public static int closingBracket(String code, int start) {
-    int end = start;
-    for (int depth = 0; end < code.length() && (depth > 0 || code.charAt(end) != ')'); end++) {
-      depth += code.charAt(end) == '(' ? 1 : code.charAt(end) == ')' ? -1 : 0;
-    }
-    return end;
-  }
-
   /** Returns the SQL with spaces in place of comments. Offsets and line numbers are preserved. */
   public String uncommented() {
     return uncommented.toString();
+  }
+
+  /** Returns the offsets at which comments contain the phrase, in upper or lower case. */
+  public List<Integer> commentsWith(String phrase) {
+    return IntStream.range(0, sql.length())
+        .filter(i ->
+            uncommented.charAt(i) == ' ' && sql.regionMatches(true, i, phrase, 0, phrase.length()))
+        .boxed()
+        .toList();
   }
 
   public String withoutEnd() {

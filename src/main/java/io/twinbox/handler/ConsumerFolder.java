@@ -14,9 +14,10 @@ import io.twinbox.handler.camel.NumericSimpleLanguage;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.check.CallCheck;
-import io.twinbox.handler.check.TableReads;
+import io.twinbox.handler.tree.Concurrency;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -54,7 +55,9 @@ public final class ConsumerFolder {
   private final List<Finding> mistakes = new ArrayList<>();
 
   private final List<Statement> statements = new ArrayList<>();
-  private boolean readsWithoutLock;
+
+  /** The statements that run in a message's transaction, in contrast to a call's lookups. */
+  private final List<Statement> inTransaction = new ArrayList<>();
 
   /** The folder's copy of the route apply, or null if it has none. */
   RouteCopy apply;
@@ -105,9 +108,35 @@ public final class ConsumerFolder {
     return statements;
   }
 
-  /** Returns whether the handler reads a table, and takes no lock. Run {@link #guard} first. */
-  public boolean readsWithoutLock() {
-    return readsWithoutLock;
+  /**
+   * Returns how the handler has to run.
+   *
+   * @param sql the folder's {@link #statements}
+   */
+  public RunMode runMode(HandlerSql sql, Environment settings) {
+    Concurrency handler = sql.concurrency(inTransaction);
+    Stream.concat(
+            Steps.of(parts.get(RouteFile.HANDLE).routes()).stream()
+                .filter(step -> JavaSteps.runsJava(step, camel))
+                .map(step -> Steps.place(step.getLocation(), step.getLineNumber())),
+            inTransaction.stream()
+                .filter(statement -> JavaSteps.namesBean(statement.placeholders().sql()))
+                .map(Statement::place))
+        .forEach(place -> handler.addUnknown(place + " runs Java code, which may read any table"));
+    return RunMode.of(handler, settings);
+  }
+
+  /** Reads the statements, and throws if that shows a mistake. Run {@link #guard} first. */
+  public HandlerSql readSql(Connection database) throws SQLException {
+    HandlerSql sql = new HandlerSql(statements, database);
+    throwIfAny(sql.mistakes(checksStatements()));
+    return sql;
+  }
+
+  public boolean checksStatements() {
+    return Secrets.of(camel)
+        .asEnvironment()
+        .getProperty("twinbox.consume.check-statements", Boolean.class, true);
   }
 
   public CamelContext camel() {
@@ -208,10 +237,7 @@ public final class ConsumerFolder {
       mistakes.addAll(guard.check(part));
 
       statements.addAll(guard.statements);
-      readsWithoutLock |=
-          part.kind() == RouteFile.HANDLE
-              && TableReads.areUnlocked(
-                  guard.statements.stream().map(it -> it.placeholders().code()).toList());
+      inTransaction.addAll(part.kind().inTransaction ? guard.statements : List.of());
     }
     Set<String> ids = new HashSet<>();
     for (RouteDefinition route : all(ReachableRoutes::routes)) {
@@ -227,12 +253,10 @@ public final class ConsumerFolder {
       try {
         warnings.addAll(apply.guard(dataSource, database));
         statements.addAll(apply.statements);
+        inTransaction.addAll(apply.statements);
       } catch (StartupException e) {
         mistakes.addAll(e.findings());
       }
-    }
-    if (database != null) {
-      mistakes.addAll(SwallowedErrors.find(this, database));
     }
     warnings.addAll(further.unused(all(ReachableRoutes::routes), camel));
     mistakes.addAll(0, further.mistakes);

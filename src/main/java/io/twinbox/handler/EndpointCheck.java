@@ -9,6 +9,7 @@ import io.twinbox.handler.parameters.JdbcValues;
 import io.twinbox.handler.parameters.SqlParameterBinder;
 import io.twinbox.handler.request.StepResults;
 import io.twinbox.handler.template.Texts;
+import io.twinbox.handler.tree.TableVersions;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Set;
@@ -129,8 +130,7 @@ record EndpointCheck(
     } else if (endpoint instanceof MicrometerEndpoint meter) {
       Meters.check(step, meter);
     } else if (endpoint instanceof SqlEndpoint sql) {
-      check(step, sql);
-      configure(sql);
+      configure(sql, check(step, sql));
       if (file == RouteFile.CALL) {
         checkLookup(step, sql);
       }
@@ -188,20 +188,20 @@ record EndpointCheck(
     }
   }
 
-  private static void configure(JdbcEndpoint jdbc) {
+  private void configure(JdbcEndpoint jdbc) {
     // Stop the `jdbc` step from committing the message's transaction after its statement.
     jdbc.setResetAutoCommit(false);
-    jdbc.setPrepareStatementStrategy(new JdbcValues());
+    jdbc.setPrepareStatementStrategy(new JdbcValues(TableVersions.of(camel)));
   }
 
-  private void configure(SqlEndpoint sql) {
+  private void configure(SqlEndpoint sql, Statement statement) {
     if (sql.getOutputType() == SqlOutputType.StreamList) {
       // Stream rows on the handler's connection, because a new one would miss uncommitted changes.
       sql.getJdbcTemplate().setDataSource(new TransactionAwareDataSourceProxy(dataSource));
     } else if (sql.getOutputType() == SqlOutputType.SelectOne && sql.getOutputClass() == null) {
       StepResults.noticeRows(sql);
     }
-    SqlParameterBinder binder = new SqlParameterBinder('#');
+    SqlParameterBinder binder = new SqlParameterBinder('#', TableVersions.of(camel));
     if (sql.isBatch()) {
       binder.requireList();
     }
@@ -209,6 +209,9 @@ record EndpointCheck(
     // Set a dummy parameter count, or Camel would ask PostgreSQL for it on every message.
     // SqlParameterBinder counts the parameters itself.
     sql.setParametersCount(1);
+    if (statement != null) {
+      CheckedUpdates.watch(sql, statement, binder);
+    }
   }
 
   /** Creates an SQL endpoint that keeps each #, which Camel would turn into ? even in literals. */
@@ -257,8 +260,9 @@ record EndpointCheck(
             : "Write to the database; to send an event, call outbox_put() in a `sql` step.");
   }
 
+  /** Returns the step's statement, or null if it runs the body. */
   @SuppressWarnings("ReferenceEquality") // Only this very pool joins the transaction.
-  private void check(ProcessorDefinition<?> step, SqlEndpoint sql) throws Exception {
+  private Statement check(ProcessorDefinition<?> step, SqlEndpoint sql) throws Exception {
     if (sql.getDataSource() != dataSource && !(sql.getDataSource() instanceof JoinedDataSource)) {
       findings.add(
           Finding.at(
@@ -268,16 +272,18 @@ record EndpointCheck(
     }
     if (sql.isUseMessageBodyForSql()) {
       checkBody(step, '#', true);
-    } else {
-      Statement statement = Statement.of(sql.getQuery(), camel, step);
-      findings.addAll(statement.checkBrackets());
-      findings.addAll(statement.checkValues());
-      findings.addAll(statement.check(database));
-      findings.addAll(statement.quotedSettings(camel));
-      statements.add(statement);
-      // Make the endpoint run exactly the SQL text that was just checked.
-      sql.setQuery(statement.placeholders().sql());
+      return null;
     }
+    Statement statement =
+        Statement.of(sql.getQuery(), camel, step).with(CheckedUpdates.option(sql));
+    findings.addAll(statement.checkBrackets());
+    findings.addAll(statement.checkValues());
+    findings.addAll(statement.check(database));
+    findings.addAll(statement.quotedSettings(camel));
+    statements.add(statement);
+    // Make the endpoint run exactly the SQL text that was just checked.
+    sql.setQuery(statement.placeholders().sql());
+    return statement;
   }
 
   /**
@@ -306,7 +312,7 @@ record EndpointCheck(
                   + " headers: `:?name` with `useHeadersAsParameters: true`."));
     } else {
       String jdbc = parameters ? statement : statement.replaceAll("\\?\\??", "??");
-      Statement inline = Statement.inline(jdbc, mark, step);
+      Statement inline = Statement.inline(jdbc, mark, step).with(Statement.NoRows.SCRIPT);
       findings.addAll(inline.check(database));
       statements.add(inline);
     }

@@ -5,6 +5,7 @@ import io.twinbox.files.Invisible;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.camel.Brackets;
+import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.parameters.ParameterTypes;
 import io.twinbox.handler.parameters.SqlParameters;
 import java.io.IOException;
@@ -31,7 +32,19 @@ import org.postgresql.util.ServerErrorMessage;
  * @param inline whether it stands in the step, where Camel joins its lines
  */
 public record Statement(
-    SqlText text, SqlParameters placeholders, String file, int firstLine, boolean inline) {
+    SqlText text,
+    SqlParameters placeholders,
+    String file,
+    int firstLine,
+    boolean inline,
+    NoRows noRows) {
+
+  /** What happens if a write changes no row. The rule does not cover scripts. */
+  public enum NoRows {
+    FAIL,
+    ALLOWED,
+    SCRIPT
+  }
 
   private static final Pattern ENDS_TRANSACTION =
       Pattern.compile(
@@ -95,7 +108,16 @@ public record Statement(
   }
 
   private Statement(SqlText text, char mark, String file, int firstLine, boolean inline) {
-    this(text, SqlParameters.of(text.withoutEnd(), mark), file, firstLine, inline);
+    this(text, SqlParameters.of(text.withoutEnd(), mark), file, firstLine, inline, NoRows.FAIL);
+  }
+
+  Statement with(NoRows rule) {
+    return new Statement(text, placeholders, file, firstLine, inline, rule);
+  }
+
+  /** Returns the name of the statement's file and, unless it is the whole file, its line. */
+  String place() {
+    return Steps.place(file, inline ? firstLine : 0);
   }
 
   /**
@@ -255,9 +277,9 @@ public record Statement(
   }
 
   /** Returns why PostgreSQL cannot parse the statement, unless a message's values may cure that. */
-  List<Finding> parse(Connection database) throws SQLException {
+  List<Finding> parseErrors(ParameterTypes types) {
     List<Finding> findings = new ArrayList<>();
-    ServerErrorMessage error = new ParameterTypes(placeholders, database).error();
+    ServerErrorMessage error = types.error();
     if (error != null && !UNKNOWN_PARAMETER_TYPE.contains(error.getSQLState())) {
       report(error, findings);
     }
@@ -266,11 +288,12 @@ public record Statement(
 
   /** Returns the statement with NULL for each value. */
   public PreparedStatement withNulls(Connection database) throws SQLException {
-    return withNulls(database, UnaryOperator.identity());
+    return withNulls(
+        database, new ParameterTypes(placeholders, database), UnaryOperator.identity());
   }
 
-  PreparedStatement withNulls(Connection database, UnaryOperator<String> edit) throws SQLException {
-    ParameterTypes types = new ParameterTypes(placeholders, database);
+  PreparedStatement withNulls(Connection database, ParameterTypes types, UnaryOperator<String> edit)
+      throws SQLException {
     PreparedStatement prepared =
         database.prepareStatement(edit.apply(placeholders.jdbc(value -> 1)));
     for (int i = 0; i < placeholders.all().size(); i++) {

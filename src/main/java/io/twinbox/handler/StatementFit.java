@@ -4,15 +4,16 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.SqlState;
 import io.twinbox.files.SqlText;
+import io.twinbox.handler.parameters.ParameterTypes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.postgresql.util.PSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -43,26 +44,26 @@ public final class StatementFit {
 
   private StatementFit() {}
 
-  /** Returns one line of error text for each SQL statement that would fail for every message. */
-  public static String describeMisfits(List<Statement> statements, Connection session)
-      throws SQLException {
-    boolean changesSession =
-        statements.stream().anyMatch(s -> CHANGES_SESSION.matcher(s.text().uncommented()).find());
+  /** Returns a finding for each SQL statement that would fail for every message. */
+  public static List<Finding> misfits(HandlerSql sql, Connection session) throws SQLException {
     List<Finding> findings = new ArrayList<>();
-    for (Statement statement : statements) {
-      findings.addAll(SwallowedErrors.find(statement, session));
-      if (!changesSession) {
-        List<Finding> parsed = statement.parse(session);
-        findings.addAll(parsed.isEmpty() ? plan(statement, session) : parsed);
+    if (sql.types.keySet().stream()
+        .noneMatch(s -> CHANGES_SESSION.matcher(s.text().uncommented()).find())) {
+      for (Map.Entry<Statement, ParameterTypes> read : sql.types.entrySet()) {
+        Statement statement = read.getKey();
+        List<Finding> errors = statement.parseErrors(read.getValue());
+        findings.addAll(errors.isEmpty() ? plan(statement, read.getValue(), session) : errors);
         findings.addAll(deniedProcedures(statement, session));
       }
     }
-    return findings.stream().map(Finding::toString).distinct().collect(Collectors.joining("\n"));
+    return findings;
   }
 
-  private static List<Finding> plan(Statement statement, Connection session) throws SQLException {
+  private static List<Finding> plan(Statement statement, ParameterTypes types, Connection session)
+      throws SQLException {
     StringBuilder plans = new StringBuilder();
-    try (PreparedStatement explain = statement.withNulls(session, StatementFit::explainEach)) {
+    try (PreparedStatement explain =
+        statement.withNulls(session, types, StatementFit::explainEach)) {
       for (boolean more = explain.execute(); more; more = explain.getMoreResults()) {
         ResultSet plan = explain.getResultSet();
         plan.next();

@@ -9,7 +9,6 @@ import java.util.Set;
 import org.apache.camel.CamelContext;
 import org.apache.camel.LineNumberAware;
 import org.apache.camel.NoSuchLanguageException;
-import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.model.BeanDefinition;
 import org.apache.camel.model.ChoiceDefinition;
 import org.apache.camel.model.DataFormatDefinition;
@@ -115,27 +114,18 @@ final class StepCheck {
     return Finding.at(step, "`%s` is not part of Twinbox's image".formatted(name), remedy);
   }
 
-  private void checkEndpoint(ProcessorDefinition<?> step, String uri) throws Exception {
-    endpoints.check(step, uri);
-    if (findings.isEmpty()
-        && camel.getEndpoint(uri) instanceof SqlEndpoint sql
-        && !sql.isUseMessageBodyForSql()) {
-      camel.getComponent("sql", CheckedUpdates.class).watch(step, sql, findings);
-    }
-  }
-
   private void checkKind(ProcessorDefinition<?> step) throws Exception {
 
     if (!STEPS.contains(step.getShortName())) {
       findings.add(refused(step, step.getShortName()));
     } else if (step instanceof ToDefinition to) {
-      checkEndpoint(to, to.getEndpointUri());
+      endpoints.check(to, to.getEndpointUri());
     } else if (step instanceof EnrichDefinition enrich) {
       String uri = Steps.constant(enrich.getExpression());
       if (uri == null) {
         findings.add(refused(step, "toD"));
       } else {
-        checkEndpoint(step, uri);
+        endpoints.check(step, uri);
       }
     } else if (step instanceof ExpressionNode node && node.getExpression() != null) {
       // Parse the expression now. Camel would report a syntax error later, without a line number.

@@ -1,10 +1,8 @@
 package io.twinbox.handler;
 
-import io.twinbox.config.Secrets;
-import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
-import java.sql.Connection;
+import io.twinbox.handler.tree.Catalog.Routine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,16 +12,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Finds PL/pgSQL that writes, and then catches every error. After a deadlock or a conflict, its
  * writes are rolled back, but the message is committed as applied.
  */
-public final class SwallowedErrors {
-  private static final String REACHED = SqlResources.read("sql/consume/reached-functions.sql");
-
+final class SwallowedErrors {
   private static final Pattern BLOCK =
       Pattern.compile(
           "(?iU)\\b(BEGIN|CASE|RAISE\\s+EXCEPTION|EXCEPTION|END(\\s+(IF|LOOP|CASE))?)\\b");
@@ -49,40 +43,26 @@ public final class SwallowedErrors {
   private static final Pattern BOTH_CODES =
       Pattern.compile("(?isU)'\\^?40(\\b|_)|40001.*40P01|40P01.*40001");
 
-  private record Function(String name, SqlText source) {}
-
   private SwallowedErrors() {}
 
-  /** Returns no mistakes if the consumer has turned the check of its statements off. */
-  public static List<Finding> find(ConsumerFolder folder, Connection database) {
-    return Secrets.of(folder.camel())
-            .asEnvironment()
-            .getProperty("twinbox.consume.check-statements", Boolean.class, true)
-        ? folder.statements().stream().flatMap(it -> find(it, database).stream()).toList()
-        : List.of();
-  }
-
-  static List<Finding> find(Statement statement, Connection database) {
-    // The body of DO is a string, whose quotes would hide it.
-    String sql =
-        statement.text().uncommented().replaceAll("(?isU)\\bDO\\s+(\\$\\w*\\$)(.*?)\\1", "$2");
-    List<Function> reached =
-        new JdbcTemplate(new SingleConnectionDataSource(database, true))
-            .query(
-                REACHED,
-                (row, n) -> new Function(row.getString(1), new SqlText(row.getString(2))),
-                sql);
+  /**
+   * @param reached the functions, triggers and DO blocks that the statement can run
+   */
+  static List<Finding> find(Statement statement, List<Routine> reached) {
     return reached.stream()
         .filter(function ->
-            swallowed(function.source).stream().anyMatch(block -> writes(block, reached)))
+            function.source() != null && !function.isOfExtension() && !function.isTwinbox())
+        .filter(function ->
+            swallowed(new SqlText(function.source())).stream()
+                .anyMatch(block -> writes(block, reached)))
         .map(function ->
             statement.at(
                 0,
                 "%s writes, and then catches every error with WHEN OTHERS. After a deadlock or a conflict, the message would count as applied without that write"
                     .formatted(
-                        function.name.isEmpty()
+                        function.name().isEmpty()
                             ? "this statement"
-                            : "the function " + function.name),
+                            : "the function " + function.name()),
                 "Catch only the errors that you expect, or put `WHEN transaction_rollback THEN RAISE;` first, and migrate the database."))
         .distinct()
         .toList();
@@ -126,15 +106,17 @@ public final class SwallowedErrors {
         });
   }
 
-  private static boolean writes(String code, List<Function> functions) {
-    Map<Boolean, List<Function>> isCalled =
+  private static boolean writes(String code, List<Routine> functions) {
+    Map<Boolean, List<Routine>> isCalled =
         functions.stream()
-            .filter(it -> !it.name.isEmpty())
+            .filter(it -> !it.name().isEmpty() && it.source() != null)
             .collect(
                 Collectors.partitioningBy(it ->
-                    code.matches("(?isU).*\\b%s\"?\\s*\\(.*".formatted(Pattern.quote(it.name)))));
+                    code.matches("(?isU).*\\b%s\"?\\s*\\(.*".formatted(Pattern.quote(it.name())))));
     return WRITE.matcher(code).find()
         || isCalled.get(true).stream()
-            .anyMatch(it -> writes(it.source.uncommented(), isCalled.get(false)));
+            .anyMatch(it ->
+                it.isTwinbox()
+                    || writes(new SqlText(it.source()).uncommented(), isCalled.get(false)));
   }
 }

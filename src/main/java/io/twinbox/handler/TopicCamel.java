@@ -9,6 +9,7 @@ import io.twinbox.handler.camel.ExactNumbers;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.VariableNames;
 import io.twinbox.handler.request.HttpSteps;
+import io.twinbox.handler.tree.TableVersions;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,6 +110,9 @@ public final class TopicCamel {
         .getCamelContextExtension()
         .setRegistry(new DefaultRegistry(new JoinedBeans(camel.getRegistry(), joined)));
     camel.getComponent("jdbc", JdbcComponent.class).setDataSource(joined);
+    camel
+        .getCamelContextExtension()
+        .addContextPlugin(TableVersions.class, new TableVersions(System::nanoTime));
     camel.getRegistry().bind("sql-component", new CheckedUpdates());
     camel.getComponent("sql", SqlComponent.class).setDataSource(database);
     DataFormatCustomizer json =

@@ -35,6 +35,9 @@ public final class TopicCheck {
 
     /** Receives the routes, if these have no mistakes. */
     default void accepts(ConsumerFolder routes) {}
+
+    /** Receives the routes' statements, if a database has read them and they have no mistakes. */
+    default void reads(ConsumerFolder routes, HandlerSql sql) {}
   }
 
   private TopicCheck() {}
@@ -132,6 +135,9 @@ public final class TopicCheck {
       Connection parser = prepare.test(folder) ? connection : null;
       folder.guard(database == null ? NO_DATABASE : database, parser).forEach(listener::warn);
       listener.accepts(folder);
+      if (parser != null) {
+        listener.reads(folder, folder.readSql(parser));
+      }
       folder.startWithCamel();
       if (folder.apply != null) {
         folder.apply.tryOut();

@@ -303,7 +303,8 @@ class DevCommandsTest implements LocalBackends {
     assertThat(run(0, "init DIR --no-deploy") + run(0, "add stock buyer --project DIR"))
         .doesNotContain("deploy", "kustomization", "grants");
     assertThat(run(0, "check DIR --strict --fix").lines())
-        .allMatch(line -> line.endsWith("no mistakes found"));
+        .allMatch(line ->
+            line.endsWith("no mistakes found") || line.contains("handler runs concurrently"));
     run(0, "test DIR --strict");
     assertThat(run(0, "update DIR")).contains("nothing to update");
     assertThat(run(2, "add-environment staging --project DIR")).contains("init --kubernetes");
@@ -581,6 +582,8 @@ class DevCommandsTest implements LocalBackends {
     assertThat(run(1, "check DIR").lines())
         .satisfiesExactly(
             query -> assertThat(query).startsWith("orders/query.sql:8:").contains("typ"),
+            note ->
+                assertThat(note).startsWith("note: orders/ledger: the handler runs concurrently"),
             ledger -> assertThat(ledger).isEqualTo("orders/ledger: no mistakes found"),
             topic -> assertThat(topic).isEqualTo("stock-moves: no mistakes found"),
             sql -> assertThat(sql).startsWith("stock-moves/ledger/store.sql:2: column \"di\""));

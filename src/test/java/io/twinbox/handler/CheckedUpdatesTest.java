@@ -1,14 +1,16 @@
 package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.base.Joiner;
+import io.twinbox.testing.Checks;
 import io.twinbox.testing.Handlers;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -53,7 +55,12 @@ class CheckedUpdatesTest {
           true  | noop=true             | SELECT ';'; UPDATE t SET n = 1 WHERE id = 2
           false | noop=true             | DELETE FROM t WHERE id = 2; UPDATE t SET n = 1; UPDATE t SET n = 2 RETURNING n
           true  | noop=true             | WITH a AS (UPDATE t SET n = 1 RETURNING n), b AS (UPDATE t SET n = 1 WHERE id = 2 RETURNING n) SELECT * FROM a, b
-          false | noop=true             | WITH a AS (UPDATE t SET n = 1 RETURNING n) SELECT * FROM a WHERE n > 5
+          true  | noop=true             | WITH a AS (UPDATE t SET n = 1 WHERE id = 2 RETURNING n) UPDATE t SET n = 2 WHERE id = (TABLE a)
+          true  | noop=true             | WITH a AS (UPDATE t SET n = 1 WHERE id = 2 RETURNING n) INSERT INTO t SELECT 2, 2 WHERE EXISTS (TABLE a)
+          false | allowNoRows=true      | WITH a AS (UPDATE t SET n = 1 WHERE id = 2) INSERT INTO t VALUES (2, 2)
+          false | noop=true             | WITH a AS (/* On purpose */ UPDATE t SET n = 1 WHERE id = 2) INSERT INTO t SELECT 2, 2
+          true  | noop=true             | WITH a AS (UPDATE t SET n = 1) INSERT INTO t SELECT 2, 2 WHERE false -- on purpose
+          true  | noop=true             | CREATE TEMP TABLE x AS SELECT 2 AS id; UPDATE t SET n = 1 WHERE id IN (TABLE x)
           false | noop=true             | WITH a AS (DELETE FROM t WHERE id = 2) SELECT n FROM t WHERE id = 2 FOR UPDATE
           """)
   void anUpdateThatChangesNoRowFailsUnlessAllowNoRowsIsSet(
@@ -93,16 +100,16 @@ class CheckedUpdatesTest {
 
   @Test
   void theOptionIsNeitherAdvisedNorAcceptedForAStepWithSeveralWrites(@TempDir Path dir)
-      throws IOException {
+      throws Exception {
     Path file =
         Files.writeString(
             dir.resolve("book.sql"), "INSERT INTO t SELECT 2, 2 WHERE false; UPDATE t SET n = 1");
     String step = "- to: 'sql:file:%s?allowNoRows=%s'";
     handlers.load(dir, step.formatted(file, false));
     assertThat(handlers.run("", Map.of()).getException()).hasMessageContaining("a step of its own");
-    assertThatThrownBy(() -> handlers.load(dir, step.formatted(file, true)))
-        .hasMessageContainingAll("covers all writes", "a step of its own");
-    assertThat(handlers.load(dir, "- to: 'sql:SELECT 1; UPDATE t SET n = 1?allowNoRows=true'"))
+    assertThat(mistakes(dir, step.formatted(file, true)))
+        .contains("covers all writes", "a step of its own");
+    assertThat(mistakes(dir, "- to: 'sql:SELECT 1; UPDATE t SET n = 1?allowNoRows=true'"))
         .isEmpty();
   }
 
@@ -111,23 +118,67 @@ class CheckedUpdatesTest {
       delimiter = '|',
       textBlock =
           """
-          nothing reads     | false | WITH a AS (UPDATE t SET n = 1 WHERE id = 2) INSERT INTO t VALUES (2, 2)
-          nothing reads     | false | WITH a AS (UPDATE t SET n = 1 RETURNING id), b AS (SELECT 1) SELECT 1 FROM b
-          nothing reads     | false | WITH a AS (INSERT INTO t SELECT 2, n FROM t WHERE id = 2) SELECT 1
-          covers all writes | true  | WITH a AS (UPDATE t SET n = 1) INSERT INTO t SELECT 2, 2
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 WHERE id = 2) INSERT INTO t VALUES (2, 2)
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING id), b AS (SELECT 1) SELECT 1 FROM b
+          nothing shows     | false | WITH a AS (INSERT INTO t SELECT 2, n FROM t WHERE id = 2) SELECT 1
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, count(*) FROM a
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, CAST(EXISTS (TABLE a) AS int)
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t VALUES (2, (SELECT n FROM a))
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, a.n FROM t LEFT JOIN a ON true
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, n FROM a UNION SELECT 3, 3
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) SELECT * FROM a WHERE n > 5
+          nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) DELETE FROM t USING a
+          covers all writes | true  | WITH a AS (UPDATE t SET n = 1) INSERT INTO t SELECT 2, 2 FROM t
                             | true  | WITH a AS (UPDATE t SET n = 1) SELECT 1
                             | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, a.n FROM t, a
+                            | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, sum(n) FROM a GROUP BY n
+                            | false | WITH a AS (UPDATE t SET n = 1 RETURNING n), b AS (INSERT INTO t SELECT 3, n FROM a) TABLE a
                             | false | WITH a AS (INSERT INTO t VALUES (2, 2) RETURNING n), b AS (INSERT INTO t SELECT 3, n FROM a) SELECT 1
           """)
-  void aWriteInAWithClauseThatNothingReadsIsRefused(
-      String problem, boolean allowNoRows, String sql, @TempDir Path dir) {
-    String step = "- to: 'sql:%s?allowNoRows=%s'".formatted(sql, allowNoRows);
+  void aWriteInWithIsRefusedIfNothingShowsWhetherItHasChangedARow(
+      String problem, boolean allowNoRows, String sql, @TempDir Path dir) throws SQLException {
+    String mistakes = mistakes(dir, "- to: 'sql:%s?allowNoRows=%s'".formatted(sql, allowNoRows));
+    Exception failure = handlers.run("", Map.of()).getException();
 
     if (problem == null) {
-      assertThat(handlers.load(dir, step)).isEmpty();
+      assertThat(mistakes).isEmpty();
+      assertThat(failure).isNull();
     } else {
-      assertThatThrownBy(() -> handlers.load(dir, step)).hasMessageContaining(problem);
+      assertThat(mistakes).contains(problem);
+      assertThat(failure)
+          .as("if its table appears only after the start")
+          .hasMessageContaining(problem);
     }
+  }
+
+  @Test
+  void checkNamesEachWriteInWithExceptThoseThatMayChangeNothingOnPurpose(@TempDir Path dir)
+      throws Exception {
+    Path file =
+        Files.writeString(
+            dir.resolve("book.sql"),
+            """
+            -- It may change nothing on purpose.
+            WITH above AS (UPDATE t SET n = 1 WHERE id = 2),
+            debit AS (
+              UPDATE t SET n = length('on purpose') WHERE id = 3
+            ), beside AS ( -- on purpose
+              UPDATE t SET n = 1 WHERE id = 4),
+            credit (n) AS (UPDATE t SET n = 1 WHERE id = 5 RETURNING n)
+            INSERT INTO t VALUES (6, 6) -- on purpose
+            """);
+    String steps = "- to: sql:file:%s\n- to: sql:WITH other AS (UPDATE t SET n = 1) SELECT 1";
+
+    assertThat(mistakes(dir, steps.formatted(file)).lines())
+        .satisfiesExactly(
+            first -> assertThat(first).contains("book.sql:3: ", "`debit`"),
+            second -> assertThat(second).contains("book.sql:7: ", "`credit`"),
+            third -> assertThat(third).contains("handle.camel.yaml:5: ", "`other`"));
+  }
+
+  private String mistakes(Path dir, String steps) throws SQLException {
+    handlers.load(dir, steps);
+    return Joiner.on('\n').join(Checks.ofFiles(dir, database, _ -> {}));
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Joiner;
 import io.twinbox.testing.TwinboxTest;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -97,8 +98,8 @@ ALTER POLICY own ON identified USING (id = tenant())
   }
 
   private String misfits(String... statements) throws SQLException {
-    return StatementFit.describeMisfits(
-        Stream.of(statements).map(sql -> Statement.inFile(sql, '#', "store.sql")).toList(),
-        session);
+    List<Statement> all =
+        Stream.of(statements).map(sql -> Statement.inFile(sql, '#', "store.sql")).toList();
+    return Joiner.on('\n').join(StatementFit.misfits(new HandlerSql(all, session), session));
   }
 }

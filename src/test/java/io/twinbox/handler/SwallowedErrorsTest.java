@@ -3,6 +3,7 @@ package io.twinbox.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Joiner;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
@@ -44,7 +45,10 @@ class SwallowedErrorsTest {
 
   private String misfits(String sql) throws SQLException {
     try (Connection session = database.getConnection()) {
-      return StatementFit.describeMisfits(List.of(Statement.inFile(sql, '#', "move.sql")), session);
+      return Joiner.on('\n')
+          .join(
+              new HandlerSql(List.of(Statement.inFile(sql, '#', "move.sql")), session)
+                  .mistakes(true));
     }
   }
 

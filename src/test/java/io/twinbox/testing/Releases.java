@@ -3,13 +3,14 @@ package io.twinbox.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Builds the last release from the git history. */
 public final class Releases {
 
-  private static final String LAST_RELEASE = "dd58a414";
+  private static final String LAST_RELEASE = "81dbe11c";
 
   private Releases() {}
 
@@ -35,6 +36,16 @@ public final class Releases {
           .isTrue();
     }
     return jar;
+  }
+
+  /** Returns whether the last release and this version may repeat each other's open calls. */
+  public static boolean buildsTheSameRequests() throws IOException {
+    Path file = Path.of("src/main/java/io/twinbox/handler/call/RouteVersion.java");
+    return Files.readAllLines(Path.of("target/released", LAST_RELEASE).resolve(file))
+        .containsAll(
+            Files.readAllLines(file).stream()
+                .filter(it -> it.contains("int REQUEST_RULES"))
+                .toList());
   }
 
   private static boolean run(String... command) throws Exception {

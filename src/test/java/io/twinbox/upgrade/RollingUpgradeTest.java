@@ -37,7 +37,6 @@ class RollingUpgradeTest extends TwinboxTest {
   private static final String ROUTES = "dispatch,consume,maintain";
   private static final String RELEASED = "released";
   private static final String CURRENT = "current";
-  private static final String[] ROLLBACK = {"TWINBOX_EDITION", "0.10"};
   private static final String OTHER_VERSION = "last_error LIKE '%Twinbox has changed%'";
 
   /** The test stops emitting invoices while this many are waiting to be charged. */
@@ -86,7 +85,7 @@ class RollingUpgradeTest extends TwinboxTest {
     awaitNewEffects();
     terminate(released);
     awaitNewEffects();
-    released(ROLLBACK);
+    released();
     awaitNewEffects();
     terminate(current);
     awaitNewEffects();
@@ -145,7 +144,7 @@ class RollingUpgradeTest extends TwinboxTest {
     awaitNewCharges(chargesPerStep);
     killDuringACall(released, RELEASED);
     awaitNewCharges(chargesPerStep);
-    released(ROLLBACK);
+    released();
     awaitNewCharges(chargesPerStep);
     killDuringACall(current, CURRENT);
     awaitNewCharges(chargesPerStep);
@@ -162,11 +161,13 @@ class RollingUpgradeTest extends TwinboxTest {
         CURRENT,
         jdbc.queryForList("SELECT operation, count(*) FROM twinbox_audit GROUP BY operation"));
     assertThat(provider.charges()).hasSize(emitted);
+    int versionsPerKey = Releases.buildsTheSameRequests() ? 2 : 1;
     assertThat(
             provider.requests().stream()
                 .collect(groupingBy(Request::key, mapping(RollingUpgradeTest::sender, toSet()))))
         .as("the versions that have sent each idempotency key")
-        .allSatisfy((key, senders) -> assertThat(senders).as(key).hasSize(1));
+        .allSatisfy(
+            (key, senders) -> assertThat(senders).as(key).hasSizeLessThanOrEqualTo(versionsPerKey));
     assertThat(
             jdbc.queryForList("SELECT invoice_id FROM charge ORDER BY customer, seq", String.class))
         .as("applied once, in the order of each customer")
@@ -183,9 +184,9 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void aCallThatTheLastReleaseMayHaveMadeIsNotRepeatedAfterAnUpgrade() throws Exception {
+  void aCallThatTheLastReleaseMayHaveMadeKeepsItsKeyOrWaitsAfterAnUpgrade() throws Exception {
     callWithALookupAndTwoRequests();
-    TwinboxProcess released = released("TWINBOX_EDITION", "0.9");
+    TwinboxProcess released = released();
     leaveCallsUnfinished();
     terminate(released);
 
@@ -196,19 +197,18 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void aCallThatThisVersionMayHaveMadeIsNotRepeatedAfterARollback() throws Exception {
+  void aCallThatThisVersionMayHaveMadeKeepsItsKeyOrWaitsAfterARollback() throws Exception {
     callWithALookupAndTwoRequests();
     TwinboxProcess current = current();
     leaveCallsUnfinished();
     terminate(current);
 
-    released(ROLLBACK);
+    released();
 
     assertOnlySafeCallsGoOn();
   }
 
   private void callWithALookupAndTwoRequests() throws IOException {
-    // If n is null, edition 0.9 of the last release ends the charge's key with 0.
     call(
         """
         - unmarshal: {json: {}}
@@ -248,7 +248,7 @@ class RollingUpgradeTest extends TwinboxTest {
                     "unknown"));
   }
 
-  private void assertOnlySafeCallsGoOn() {
+  private void assertOnlySafeCallsGoOn() throws IOException {
     int before = provider.requests().size();
     provider.answerWith(request -> null);
     jdbc.execute(
@@ -260,6 +260,15 @@ class RollingUpgradeTest extends TwinboxTest {
 
     eventually().until(() -> count("effect") + count("inbox_dead WHERE " + OTHER_VERSION) == 4);
     List<Request> sent = provider.requests().stream().skip(before).toList();
+    if (Releases.buildsTheSameRequests()) {
+      assertThat(count("effect")).isEqualTo(4);
+      assertThat(sent)
+          .filteredOn(request -> request.key().matches("(partly|unknown)/charge"))
+          .as("a call that may have had an effect keeps its key and its rows")
+          .isNotEmpty()
+          .allMatch(request -> request.body().equals("{\"total\":500}"));
+      return;
+    }
     assertThat(sent)
         .extracting(Request::key)
         .hasSize(2)
@@ -400,7 +409,7 @@ class RollingUpgradeTest extends TwinboxTest {
     eventually().until(() -> count(newEffects) > 20);
   }
 
-  private TwinboxProcess released(String... variables) throws Exception {
+  private TwinboxProcess released() throws Exception {
     TwinboxProcess.Launch jar =
         TwinboxProcess.java(
             RELEASED,
@@ -408,7 +417,7 @@ class RollingUpgradeTest extends TwinboxTest {
             "-XX:+UseSerialGC",
             "-jar",
             Releases.lastJar().toString());
-    return launch(jar.with("POD_NAME", RELEASED), ROUTES, variables).ready();
+    return launch(jar.with("POD_NAME", RELEASED), ROUTES).ready();
   }
 
   private TwinboxProcess current(String... variables) {

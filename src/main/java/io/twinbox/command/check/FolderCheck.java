@@ -8,6 +8,8 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.handler.CamelErrors;
 import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.HandlerSql;
+import io.twinbox.handler.RunMode;
 import io.twinbox.handler.Statement;
 import io.twinbox.handler.TopicCheck;
 import io.twinbox.handler.UnsetSettings;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -40,6 +43,7 @@ public final class FolderCheck implements TopicCheck.Listener {
   private final Map<String, String> unset = new LinkedHashMap<>();
 
   private boolean hasUnknownSql;
+  private RunMode runMode;
 
   public FolderCheck(Path dir, Consumer<Finding> warnings) {
     this.dir = dir;
@@ -132,6 +136,16 @@ public final class FolderCheck implements TopicCheck.Listener {
   public void accepts(ConsumerFolder routes) {
     routes.sharedProvider(settings).ifPresent(mistakes::add);
     statements.addAll(routes.statements());
+  }
+
+  @Override
+  public void reads(ConsumerFolder routes, HandlerSql sql) {
+    runMode = routes.runMode(sql, settings);
+  }
+
+  /** Returns how the handler runs, if {@link #mistakes} has read its SQL. */
+  public Optional<RunMode> runMode() {
+    return Optional.ofNullable(runMode);
   }
 
   /** Brings the list of files in the folder's kustomization.yaml up to date. */

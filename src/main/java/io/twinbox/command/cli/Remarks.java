@@ -31,7 +31,7 @@ public final class Remarks {
     spec.commandLine().getOut().println("warning: " + warning);
   }
 
-  /** Prints what could not be checked. Notes never affect the exit code. */
+  /** Prints how something runs, or what could not be checked. Notes never affect the exit code. */
   public void note(Object note) {
     spec.commandLine().getOut().println("note: " + note);
   }

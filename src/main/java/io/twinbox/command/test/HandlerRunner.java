@@ -10,10 +10,8 @@ import io.twinbox.config.SettingsCheck;
 import io.twinbox.consume.DeadLetters;
 import io.twinbox.consume.MessageKey;
 import io.twinbox.errors.Causes;
-import io.twinbox.errors.Finding;
-import io.twinbox.errors.StartupException;
 import io.twinbox.handler.ConsumerFolder;
-import io.twinbox.handler.SwallowedErrors;
+import io.twinbox.handler.HandlerSql;
 import io.twinbox.handler.TopicCamel;
 import io.twinbox.handler.UnsetSettings;
 import io.twinbox.handler.call.IdempotentCaller;
@@ -51,8 +49,7 @@ final class HandlerRunner implements AutoCloseable {
     call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
 
     folder.guard(database.connection, null);
-    ConnectionCallback<List<Finding>> swallowed = session -> SwallowedErrors.find(folder, session);
-    StartupException.throwIfAny(database.jdbc.getJdbcOperations().execute(swallowed));
+    database.jdbc.getJdbcOperations().execute((ConnectionCallback<HandlerSql>) folder::readSql);
     bindBeansOfApply();
     folder.loadApply();
     folder.startWithCamel();

@@ -1,5 +1,6 @@
 package io.twinbox.handler.camel;
 
+import io.twinbox.errors.UriPath;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,12 @@ public final class Steps {
 
   public static String name(String uri) {
     return StringHelper.before(uri, "?", uri).replace("://", ":");
+  }
+
+  /** Returns a short name for a place in a consumer's folder. A line of 0 is left out. */
+  public static String place(String location, int line) {
+    String file = UriPath.unescape(Objects.toString(location, "a route in Java"));
+    return file.substring(file.lastIndexOf('/') + 1) + (line > 0 ? ":" + line : "");
   }
 
   /** Returns the endpoint of a `to` or an `enrich`, or "" for any other step. */

@@ -1,15 +1,23 @@
 package io.twinbox.handler.parameters;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Collections.singleton;
+
+import io.twinbox.handler.tree.Catalog.Limit;
+import io.twinbox.handler.tree.NullFlow;
+import io.twinbox.handler.tree.NullFlow.Harm;
+import io.twinbox.handler.tree.Nulls;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Rejects a value that would change or vanish on its way into a table. */
@@ -18,38 +26,94 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
       Set.of("numeric", "money", "float4", "float8", "_numeric", "_float4");
   private static final Pattern FRACTION =
       Pattern.compile("\\s*+[+-]?\\d*+\\.\\d++([eE][+-]?\\d+)?\\s*");
-  private static final Pattern SCALE =
-      Pattern.compile(
-          "(?i)smallint|integer|bigint|(?:numeric|decimal)\\s*\\(\\s*\\d+\\s*(?:,\\s*(-?\\d+)\\s*)?\\)");
+  private static final String NULL_IN_LIST =
+      "is or contains a null, so NOT IN would be true for no row. Fix the data first. Only if a null means nothing here, write <> ALL (array_remove(%s, NULL))";
 
   /** A FLOAT64 is printed with up to 17 digits, of which only 15 are certain. */
   private static final int FLOAT_DIGITS = 17;
 
   private static final MathContext CERTAIN_DIGITS = new MathContext(15);
 
-  /**
-   * @param isOptional whether the route has said that the parameter with this index may be absent
-   */
-  void check(List<Object> values, IntPredicate isOptional) throws SQLException {
+  /** Rejects what would make any statement find the wrong rows, including a call's lookup. */
+  void checkSearch(List<Object> values) {
     for (int i = 0; i < values.size(); i++) {
-      Object value = values.get(i);
-      if (value == null) {
-        List<Integer> coalesce = types.destinations().coalesceEndingWith(i);
-        boolean becomesNull =
-            coalesce.isEmpty()
-                ? types.destinations().isCalculatedWith(database, i)
-                : coalesce.stream().allMatch(other -> values.get(other) == null);
-        if (becomesNull && !isOptional.test(i)) {
-          throw nullInCalculation(i);
+      if (statement.all().get(i).list()
+          && values.get(i) instanceof List<?> list
+          && list.isEmpty()) {
+        throw rejected(
+            i,
+            "is an empty list, and PostgreSQL does not accept IN (). Write %s (%%s)"
+                .formatted(types.uses(i).isExcluded() ? "<> ALL" : "= ANY"));
+      }
+      for (Limit cut : types.uses(i).cuts()) {
+        if (elements(values.get(i)).stream().anyMatch(it -> length(it) > cut.length())) {
+          throw rejected(
+              i,
+              "would be cut, because it is cast to %s. Cast it to text. Only if cutting is meant, write left(%%s, %d)"
+                  .formatted(cut.type(), cut.length()));
         }
-      } else if (value instanceof Collection<?> list && types.type(i).startsWith("_")) {
-        for (Object element : list) {
-          requireExact(i, element);
-        }
-      } else {
-        requireExact(i, value);
+      }
+      if (values.get(i) != null && harm(values, i) == Harm.NOT_IN) {
+        throw rejected(i, NULL_IN_LIST);
       }
     }
+  }
+
+  /**
+   * Rejects what would make a handler's statement store or return a wrong amount.
+   *
+   * @param isOptional whether the route has said that the parameter with this index may be absent
+   */
+  void checkAmounts(List<Object> values, IntPredicate isOptional) throws SQLException {
+    for (int i = 0; i < values.size(); i++) {
+      Harm harm = harm(values, i);
+      if (harm != Harm.NONE && !isOptional.test(i)) {
+        throw harm == Harm.NOT_IN ? rejected(i, NULL_IN_LIST) : nullInCalculation(i, values.get(i));
+      }
+      for (Object element : isList(i) ? elements(values.get(i)) : singleton(values.get(i))) {
+        requireExact(i, element);
+      }
+    }
+  }
+
+  /** Any other list is bound as JSON. */
+  private boolean isList(int i) {
+    return statement.all().get(i).list() || types.type(i).startsWith("_");
+  }
+
+  private static Collection<?> elements(Object value) {
+    return value instanceof Collection<?> list ? list : singleton(value);
+  }
+
+  /** Trailing spaces do not count, as in PostgreSQL. */
+  private static int length(Object value) {
+    String text =
+        value instanceof byte[] bytes ? new String(bytes, UTF_8) : Objects.toString(value, "");
+    return (int) text.stripTrailing().codePoints().count();
+  }
+
+  private Nulls nulls(List<Object> values, int i) {
+    if (values.get(i) == null) {
+      return Nulls.ALL_ROWS;
+    }
+    if (!isList(i) || elements(values.get(i)).stream().allMatch(Objects::nonNull)) {
+      return Nulls.NONE;
+    }
+    return statement.all().get(i).list() ? Nulls.SOME_ROWS : Nulls.IN_LIST;
+  }
+
+  private Harm harm(List<Object> values, int i) {
+    if (nulls(values, i) == Nulls.NONE) {
+      return Harm.NONE;
+    }
+    // A test of another list's elements says nothing about the rows in which this one has a null.
+    Map<Integer, Nulls> nulls = new HashMap<>();
+    for (int other = 0; other < values.size(); other++) {
+      if (values.get(other) == null || values.get(other).equals(values.get(i))) {
+        nulls.put(other, nulls(values, other));
+      }
+    }
+    return NullFlow.of(types.model(), i, statement.all().get(i).list(), nulls);
   }
 
   private void requireExact(int i, Object value) throws SQLException {
@@ -62,18 +126,20 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
                 || value instanceof Float
                 || (value instanceof String text && FRACTION.matcher(text).matches());
     BigDecimal number = mayBeRounded ? NumberText.parse(value.toString()) : null;
-    if (number == null || number.signum() == 0) {
+    if (number == null || number.signum() == 0 || types.error() != null) {
       return;
     }
-    for (String type : types.destinations().storedAs(database, i)) {
-      Matcher scale = SCALE.matcher(type);
-      if (scale.matches()) {
-        int decimals = scale.group(1) == null ? 0 : Integer.parseInt(scale.group(1));
-        if (number.scale() > decimals && withoutNoise(number).scale() > decimals) {
-          throw rejected(i, type, "round(%s, " + decimals + ")");
-        }
-      } else if (type.equals("real") && !fitsFloat(number)) {
-        throw rejected(i, type, "CAST(%s AS real)");
+    for (Limit limit : types.usesOfDecimal(database, i).roundings()) {
+      Integer decimals = limit.decimals();
+      if (decimals == null
+          ? !fitsFloat(number)
+          : number.scale() > decimals && withoutNoise(number).scale() > decimals) {
+        throw rejected(
+            i,
+            "would be rounded, because it is stored as %s. Widen that type. Only if rounding is meant, write %s"
+                .formatted(
+                    limit.type(),
+                    decimals == null ? "CAST(%s AS real)" : "round(%s, " + decimals + ")"));
       }
     }
   }
@@ -91,14 +157,20 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
         && new BigDecimal(Float.toString(stored)).compareTo(withoutNoise(number)) == 0;
   }
 
-  private IllegalArgumentException rejected(int i, String type, String rounding) {
+  private IllegalArgumentException rejected(int i, String problem) {
+    // The advice for a list is to pass it as one array.
     String written = statement.written(i);
     return new IllegalArgumentException(
-        "The value of %s would be rounded, because it is stored as %s. Widen that type. Only if rounding is meant, write %s"
-            .formatted(written, type, rounding.replace("%s", written)));
+        "The value of %s %s"
+            .formatted(written, problem.replace("%s", written.replace("#in:", "#"))));
   }
 
-  private IllegalArgumentException nullInCalculation(int i) {
+  private IllegalArgumentException nullInCalculation(int i, Object value) {
+    if (value != null) {
+      return rejected(
+          i,
+          "has a null element, so a calculation with it would result in NULL. Fix the data first, or give the element a default with coalesce");
+    }
     String name = Objects.toString(statement.all().get(i).name(), "name");
     return new IllegalArgumentException(
         "The value of %1$s is null, so a calculation with it would result in NULL. Fix the data first, or give it a default, as in coalesce(%1$s, 0). Only if NULL is meant, write :%2$s${optional(%3$s)}"

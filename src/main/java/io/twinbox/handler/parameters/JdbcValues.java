@@ -1,5 +1,6 @@
 package io.twinbox.handler.parameters;
 
+import io.twinbox.handler.tree.TableVersions;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Iterator;
@@ -11,7 +12,11 @@ import org.apache.camel.component.jdbc.JdbcPrepareStatementStrategy;
 /** Binds headers to a `jdbc` step's SQL parameters, with the same conversions as a `sql` step. */
 public final class JdbcValues implements JdbcPrepareStatementStrategy {
 
-  private final SqlParameterBinder values = new SqlParameterBinder('?');
+  private final SqlParameterBinder values;
+
+  public JdbcValues(TableVersions versions) {
+    values = new SqlParameterBinder('?', versions);
+  }
 
   @Override
   public String prepareQuery(String sql, boolean allowNamedParameters) {

@@ -6,20 +6,20 @@ import com.google.common.collect.MapMaker;
 import io.twinbox.handler.camel.XPathValues;
 import io.twinbox.handler.parameters.SqlParameters.Placeholder;
 import io.twinbox.handler.template.Absent;
+import io.twinbox.handler.tree.Catalog;
+import io.twinbox.handler.tree.SqlModel;
+import io.twinbox.handler.tree.TableVersions;
 import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntPredicate;
-import java.util.function.LongSupplier;
 import org.apache.camel.Exchange;
 import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
 import org.postgresql.PGConnection;
@@ -29,22 +29,16 @@ import org.w3c.dom.NodeList;
 /** Binds values from the message to the parameters of one endpoint's SQL statements. */
 public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy {
 
-  private static final long CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
-
   private final Map<String, Parsed> statements =
       CacheBuilder.newBuilder().maximumSize(100).<String, Parsed>build().asMap();
 
   private final char mark;
-  private final LongSupplier nanoTime;
+  private final TableVersions versions;
   private boolean needsList;
 
-  public SqlParameterBinder(char mark) {
-    this(mark, System::nanoTime);
-  }
-
-  SqlParameterBinder(char mark, LongSupplier nanoTime) {
+  public SqlParameterBinder(char mark, TableVersions versions) {
     this.mark = mark;
-    this.nanoTime = nanoTime;
+    this.versions = versions;
   }
 
   /** Rejects a null body, for which a step with batch=true would silently run no statement. */
@@ -72,31 +66,9 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
         }
       }
     }
-
-    ParameterTypes currentTypes(Connection database, long now) throws SQLException {
-      ParameterTypes types = known == null ? null : known.types;
-      // Do not reuse a cached parse error, because a migration may have fixed it.
-      if (types == null || types.error() != null || !types.isCurrent(database)) {
-        types = new ParameterTypes(parameters, database);
-      }
-      known = new Known(types, now, new AtomicBoolean());
-      return types;
-    }
   }
 
-  private record Known(ParameterTypes types, long checkedAt, AtomicBoolean renewing) {
-
-    /**
-     * Returns whether the cached types are still valid. Shortly before they expire, one thread gets
-     * false and refreshes them, so that the other threads need not all refresh at once.
-     */
-    boolean isFresh(long now) {
-      long age = now - checkedAt;
-      return types.error() == null
-          && age < CACHE_TTL_NANOS
-          && (age < CACHE_TTL_NANOS * 3 / 4 || renewing.getAndSet(true));
-    }
-  }
+  private record Known(ParameterTypes types, TableVersions.Snapshot tables) {}
 
   private record Arguments(String sql, List<Object> values, IntPredicate isOptional) {}
 
@@ -105,6 +77,37 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     return known != null
         ? known
         : statements.computeIfAbsent(sql, key -> new Parsed(SqlParameters.of(sql, mark)));
+  }
+
+  /** Returns the types that are known, unless the handler's check has found a change. */
+  private Known fresh(Parsed statement, Connection database) throws SQLException {
+    if (versions.areDue()) {
+      versions.renew(database);
+    }
+    Known known = statement.known;
+    // Do not reuse a parse error to bind values, because a migration may have fixed it.
+    return known == null
+            || known.tables.isOutdated()
+            || known.tables.isInDoubt()
+            || (known.types.error() != null && !statement.parameters.all().isEmpty())
+        ? null
+        : known;
+  }
+
+  /** Asks the database, and reads the statement again if its tables have changed. */
+  private Known current(Parsed statement, Connection database) throws SQLException {
+    Known known = statement.known;
+    if (known == null || !known.types.isCurrent(database) || !known.tables.confirm(database)) {
+      ParameterTypes types = new ParameterTypes(statement.parameters, database);
+      known = new Known(types, versions.snapshot(types.model(new Catalog(database)), database));
+      statement.known = known;
+    }
+    return known;
+  }
+
+  public SqlModel model(String sql, Connection database) throws SQLException {
+    Known known = fresh(parse(sql), database);
+    return (known == null ? current(parse(sql), database) : known).types.model();
   }
 
   String prepareQuery(String sql) {
@@ -128,7 +131,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
         parameter.list()
                 && value(statement, all.indexOf(parameter), exchange, body)
                     instanceof List<?> elements
-            ? elements.size()
+            ? Math.max(1, elements.size())
             : 1);
   }
 
@@ -168,28 +171,28 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   public void populateStatement(PreparedStatement prepared, Iterator<?> next, int expected)
       throws SQLException {
     Arguments arguments = (Arguments) next.next();
-    bind(prepared, arguments.sql, arguments.values);
-    Parsed statement = parse(arguments.sql);
-    if (!arguments.values.isEmpty() && statement.known.types.error() == null) {
-      new Amounts(statement.parameters, statement.known.types, prepared.getConnection())
-          .check(arguments.values, arguments.isOptional);
+    if (!arguments.values.isEmpty()) {
+      bindValues(prepared, arguments.sql, arguments.values)
+          .checkAmounts(arguments.values, arguments.isOptional);
     }
   }
 
   public void bind(PreparedStatement prepared, String sql, List<Object> values)
       throws SQLException {
-    if (values.isEmpty()) {
-      return;
+    if (!values.isEmpty()) {
+      bindValues(prepared, sql, values);
     }
+  }
+
+  private Amounts bindValues(PreparedStatement prepared, String sql, List<Object> values)
+      throws SQLException {
     Connection database = prepared.getConnection();
     Parsed statement = parse(sql);
-    Known known = statement.known;
-    long now = nanoTime.getAsLong();
-    boolean isFresh = known != null && known.isFresh(now);
-    ParameterTypes types = isFresh ? known.types : statement.currentTypes(database, now);
+    Known known = fresh(statement, database);
+    ParameterTypes types = (known == null ? current(statement, database) : known).types;
     if (!new TypedValues(statement.parameters, types, values, database).bindTo(prepared)
-        && isFresh) {
-      types = statement.currentTypes(database, now);
+        && known != null) {
+      types = current(statement, database).types;
       new TypedValues(statement.parameters, types, values, database).bindTo(prepared);
     }
     ParameterTypes before = statement.preparedWith.put(database.unwrap(PGConnection.class), types);
@@ -199,19 +202,16 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
         forget.execute("DEALLOCATE ALL");
       }
     }
+    Amounts amounts = new Amounts(statement.parameters, types, database);
+    amounts.checkSearch(values);
+    return amounts;
   }
 
   private static Object value(Parsed statement, int i, Exchange exchange, Object body) {
     Placeholder parameter = statement.parameters.all().get(i);
     Object value = statement.sources.get(i).value(exchange, body);
     if (parameter.list() && value != null) {
-      List<?> elements = Lists.newArrayList(createInParameterIterator(value));
-      if (elements.isEmpty()) {
-        throw new IllegalArgumentException(
-            "The list %1$s is empty, and PostgreSQL does not accept IN (). Write = ANY (:#%1$s)"
-                .formatted(parameter.name()));
-      }
-      return elements;
+      return Lists.newArrayList(createInParameterIterator(value));
     }
     if (value instanceof Collection && statement.inList.get(i)) {
       // Reject a list in a plain IN (...): it would be bound as one JSON value and match no row.

@@ -40,7 +40,7 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
   public static final Pattern QUESTION_MARK = Pattern.compile("\\?\\??");
 
   /** Matches SQL keywords that can be next to a parameter, and must not be taken for operands. */
-  static final String KEYWORDS =
+  private static final String KEYWORDS =
       "(?U)(?i:all|and|any|as|asc|at|between|by|case|collate|desc|distinct|do|else|end|escape|except|fetch|for|from|group"
           + "|having|ilike|in|intersect|is|like|limit|not|offset|on|or|order|overlaps|placing|preceding|returning"
           + "|select|set|similar|some|then|to|union|using|values|when|where|window|zone)\\b";
@@ -114,33 +114,15 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
   }
 
   public String code() {
-    return code(" ");
-  }
-
-  private String code(String inPlaceholders) {
     StringBuilder code = new StringBuilder(new SqlText(sql).code());
     for (Placeholder value : all) {
-      code.replace(value.start(), value.end(), inPlaceholders.repeat(value.end() - value.start()));
+      code.replace(value.start(), value.end(), " ".repeat(value.end() - value.start()));
     }
     return code.toString();
   }
 
-  /** Returns the code in which each placeholder is one word, made of underscores. */
-  String masked() {
-    return code("_");
-  }
-
   boolean isInList(Placeholder value) {
     return IN_LIST.matcher(sql.substring(0, value.start())).matches();
-  }
-
-  /** Returns whether parameters i and i + 1 form an uncast comparison like {@code :#a < :#b}. */
-  public boolean isOrderedWithoutType(int i) {
-    return i + 1 < all.size()
-        && sql.substring(all.get(i).end(), all.get(i + 1).start()).matches("\\s*[<>]=?\\s*")
-        && Operand.of(this, all.get(i)).use() == Operand.Use.COMPARED
-        && Operand.of(this, all.get(i + 1)).use() == Operand.Use.COMPARED
-        && !sql.startsWith("::", all.get(i + 1).end());
   }
 
   public String written(int i) {

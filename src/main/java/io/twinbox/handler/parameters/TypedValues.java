@@ -12,7 +12,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.twinbox.handler.camel.StrictDecoding;
-import io.twinbox.handler.parameters.Operand.Use;
+import io.twinbox.handler.tree.Catalog.Limit;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -65,8 +65,10 @@ record TypedValues(
     for (int i = 0; i < values.size(); i++) {
       for (Object value : statement.all().get(i).list() ? elements(i) : singleton(values.get(i))) {
         if (value instanceof String text
+            && types.type(i).equals("text")
+            && types.uses(i).isOrdered()
             && TIME.matcher(text).lookingAt()
-            && statement.isOrderedWithoutType(i)) {
+            && !types.linkedParameters(database, i).isEmpty()) {
           throw rejected(
               i, "is a time, but would be compared as text", "Write CAST(%s AS timestamptz)");
         }
@@ -98,7 +100,8 @@ record TypedValues(
     String text = literal.text();
     return text == null
         || switch (Objects.toString(literal.type(), "")) {
-          case "int2", "int4", "int8" -> text.equals(value.toString()) && !types.mayBeDivided(i);
+          case "int2", "int4", "int8" ->
+              text.equals(value.toString()) && !types.uses(i).isDivided();
           case "numeric", "float4", "float8" -> isNumber(value);
           case "date" -> ISO_DATE.matcher(text).matches();
           case "uuid" -> text.matches("[0-9a-f-]{36}");
@@ -202,13 +205,13 @@ record TypedValues(
     }
     if (value instanceof String string) {
       // Avoid varchar where possible, because it makes comparisons with citext case-sensitive.
-      boolean mayDiffer = type.startsWith("_") || types.use(i) == Use.JOINED;
+      boolean mayDiffer = type.startsWith("_") || types.uses(i).isJoined();
       return type.equals("text") || mayDiffer && types.accepts(database, i, "varchar")
           ? value
           : new Literal(string, types.declared(i));
     }
     String own = value instanceof Boolean ? "bool" : value instanceof Integer ? "int4" : "numeric";
-    boolean joined = type.equals("text") && types.use(i) == Use.JOINED;
+    boolean joined = type.equals("text") && types.uses(i).isJoined();
     if (type.equals(own) || !joined && types.accepts(database, i, own)) {
       return value;
     }
@@ -231,18 +234,17 @@ record TypedValues(
       return new Literal(text, types.type(i).startsWith("_") ? integer : types.type(i));
     }
     String whole = asInteger(number, "int8");
-    boolean scaled = types.use(i) == Use.SCALED;
     boolean decimal;
     if (whole == null) {
       // Allow a fraction that the SQL multiplies or divides, even if the result goes into an
       // integer column. For example, 19.99 * 100 is a whole number.
-      decimal = scaled || !types.isStoredAsInteger(database, i);
-    } else if (types.mayBeDivided(i)) {
-      decimal = !types.isStoredAsInteger(database, i);
+      decimal = types.usesOfDecimal(database, i).roundings().stream().noneMatch(Limit::isInteger);
+    } else if (types.uses(i).isDivided()) {
+      decimal = !types.usesOfDecimal(database, i).endsAsInteger();
     } else {
       // Prefer to bind a whole number as an integer, so that PostgreSQL can use an index. Use a
       // decimal if a multiplication could overflow, or to keep the decimal places of 2.00.
-      decimal = scaled || number.scale() > 0;
+      decimal = types.uses(i).isScaled() || number.scale() > 0;
     }
     if (decimal && types.accepts(database, i, "numeric")) {
       return new Literal(number.toString(), "numeric");
@@ -335,7 +337,7 @@ record TypedValues(
         || type.equals(ParameterTypes.ANY)
         || type.equals("text")
             && types.accepts(database, i, "bytea")
-            && !types.accepts(database, i, ParameterTypes.PROBE_TYPE);
+            && !types.accepts(database, i, TypeSearch.USELESS);
   }
 
   private static String json(Object value) {

@@ -10,6 +10,7 @@ import com.google.common.hash.Hashing;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.parameters.SqlParameterBinder;
 import io.twinbox.handler.template.Absent.Reason;
+import io.twinbox.handler.tree.TableVersions;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -68,7 +69,7 @@ public final class LookupStep implements Processor {
 
   private static final TypeReference<List<Map<String, Object>>> ROWS = new TypeReference<>() {};
 
-  private final SqlParameterBinder binder = new SqlParameterBinder('#');
+  private final SqlParameterBinder binder;
   private final ToDefinition step;
   private final String written;
   private final String sql;
@@ -76,6 +77,7 @@ public final class LookupStep implements Processor {
   private final String header;
 
   public LookupStep(ToDefinition step, SqlEndpoint endpoint) {
+    this.binder = new SqlParameterBinder('#', TableVersions.of(endpoint.getCamelContext()));
     this.step = step;
     this.header = endpoint.getOutputHeader();
     this.written = endpoint.getQuery();

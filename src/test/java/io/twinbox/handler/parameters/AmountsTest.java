@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.mock.env.MockEnvironment;
@@ -45,6 +47,8 @@ class AmountsTest {
                             free numeric, fine numeric(30, 6), list numeric(12, 2)[], note text, "Net Sum" numeric(12, 2));
             CREATE TABLE gebühr (id int PRIMARY KEY, "limit" numeric(12, 2), quantité int, m² int, días numeric(12, 2));
             INSERT INTO gebühr VALUES (9, 500, 500, 500, 500);
+            CREATE DOMAIN code AS varchar(8);
+            CREATE PROCEDURE take(INOUT amount numeric) LANGUAGE sql AS 'SELECT amount';
             CREATE TABLE wide (id int, n numeric(12, 4));
             INSERT INTO t VALUES (1, 500, 500, 500, 500, 500, 500, 500, 500, 500, '{}', 'a', 500)
             """);
@@ -79,6 +83,9 @@ class AmountsTest {
         "UPDATE gebühr SET días = días + :#a",
         "UPDATE t SET n = n + :#a",
         "UPDATE t SET m = m - :#a",
+        "UPDATE t SET n = n + :#a - 2 * 3",
+        "CALL take(amount => CAST(:#a AS numeric(12, 2)))",
+        "CREATE TEMP TABLE line AS SELECT CAST(:#a AS cents)",
         "UPDATE t SET n = n + coalesce(:#a, 0)",
         "UPDATE t SET n = greatest(n - CAST(:#a AS numeric), 0)",
         "UPDATE t SET n = n + :#a::decimal",
@@ -120,6 +127,7 @@ class AmountsTest {
         "WITH u AS (UPDATE t SET n = 1 RETURNING id) INSERT INTO wide SELECT id, :#a FROM u",
         "WITH p AS (SELECT CAST(:#a AS numeric) AS a), c AS (SELECT a * 1000 AS a FROM p) UPDATE t SET big = a FROM c",
         "WITH p AS (SELECT CAST(:#a AS numeric) AS a), c AS (SELECT round(a, 2) AS a FROM p) UPDATE t SET n = a FROM c",
+        "WITH v AS (SELECT :#a AS n) UPDATE t SET n = t.n + 1 FROM v WHERE t.n > v.n",
         "SELECT n + :#a FROM t"
       })
   void aValueThatIsKeptOrRoundedOnPurposeIsAccepted(String sql) throws IOException {
@@ -179,6 +187,9 @@ class AmountsTest {
       strings = {
         "UPDATE t SET n = n + :#a",
         "UPDATE t SET i = :#a * 2",
+        "UPDATE t SET n = n + power(:#a, 2)",
+        "UPDATE t SET n = n + :#a WHERE CAST(:#a AS numeric) IS NULL OR id = 1",
+        "CALL take(1 + :#a)",
         "UPDATE t SET n = n - round(CAST(:#a AS numeric(12, 2)), 1)",
         "UPDATE t SET n = greatest(n - :#a::numeric, 0)",
         "UPDATE t SET n = n + CASE WHEN id = 1 THEN :#a ELSE 0 END",
@@ -224,6 +235,8 @@ class AmountsTest {
         "SELECT n + :#a, 1 FROM t WHERE CAST(:#a AS numeric) IS NOT NULL",
         "WITH p AS (SELECT CAST(:#a AS numeric) AS a), c AS (SELECT coalesce(a, 0) AS a FROM p) UPDATE t SET n = n + a FROM c",
         "UPDATE t SET n = n + greatest(:#a, 0)",
+        "UPDATE t SET n = round(:#a, i), note = lower(:#a)",
+        "UPDATE t SET n = 1 WHERE CAST(:#a AS numeric) IS NULL OR n + :#a > 0",
         "WITH p AS (SELECT CAST(:#a AS numeric) AS n) UPDATE t SET n = t.n + coalesce(p.n, 0) FROM p",
         "UPDATE t SET n = CASE WHEN CAST(:#a AS numeric) IS NULL THEN n ELSE n + :#a END",
         "UPDATE t SET n = n + CASE WHEN :#a > 0 THEN 1 ELSE 0 END",
@@ -236,6 +249,82 @@ class AmountsTest {
     load("", sql);
 
     assertThat(failure(null)).isEqualTo("none");
+  }
+
+  @Test
+  void eachElementOfAListIsCheckedLikeASingleAmount() throws IOException {
+    load("", "UPDATE t SET n = n + u.a FROM unnest(CAST(:#a AS numeric[])) AS u (a)");
+    assertThat(failure(List.of("1.99", "19.999"))).contains("would be rounded");
+    assertThat(failure(Arrays.asList(null, 1))).contains("has a null element");
+    assertThat(failure(List.of("1.99"))).isEqualTo("none");
+
+    load("", "UPDATE t SET n = n + (SELECT sum(a) FROM unnest(CAST(:#a AS numeric[])) AS a)");
+    assertThat(failure(Arrays.asList(null, 1))).isEqualTo("none");
+  }
+
+  @Test
+  void theArgumentsOfAProcedureAreDividedExactly() throws IOException {
+    load("", "CALL take(:#a * 19 / 100)");
+
+    assertThat(run(119).getMessage().getBody(BigDecimal.class)).isEqualByComparingTo("22.61");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT 1 FROM t WHERE note = CAST(:#a AS varchar(8))",
+        "SELECT 1 FROM t WHERE note = upper(:#a)::char(8)",
+        "WITH p AS (SELECT :#a AS a) SELECT CAST(a AS code) FROM p"
+      })
+  void aTextThatACastWouldCutIsRejected(String sql) throws IOException {
+    load("", sql);
+
+    assertThat(failure("INV-10007")).contains("would be cut", "left(:#a, 8)").doesNotContain("INV");
+    assertThat(failure("ÄÖÜ-1000 ")).isEqualTo("none");
+
+    load("", sql.replace(":#a", "left(:#a, 8)"));
+    assertThat(failure("INV-10007")).isEqualTo("none");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "id NOT IN (:#in:a)",
+        "NOT (id IN (:#in:a) OR id = 7)",
+        "id NOT IN (7, :#in:a)",
+        "id <> ALL (:#a)",
+        "NOT id = ANY (:#a)",
+        "id NOT IN (SELECT unnest(CAST(:#a AS int[])))"
+      })
+  void aNullInTheListOfANotInIsRejected(String condition) throws IOException {
+    load("", "DELETE FROM t WHERE " + condition);
+
+    assertThat(failure(Arrays.asList(2, null))).contains("NOT IN would be true for no row");
+    assertThat(failure(List.of(2, 3))).isEqualTo("none");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "id IN (:#in:a)",
+        "NOT EXISTS (SELECT FROM wide WHERE id IN (:#in:a))",
+        "id <> ALL (array_remove(CAST(:#a AS int[]), NULL))"
+      })
+  void aNullInAnyOtherListIsAccepted(String condition) throws IOException {
+    load("", "DELETE FROM t WHERE " + condition);
+
+    assertThat(failure(Arrays.asList(2, null))).isEqualTo("none");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"IN, = ANY (:#a), 0", "NOT IN, <> ALL (:#a), 1"})
+  void theAdviceForAnEmptyListKeepsTheMeaning(String written, String advised, String rows)
+      throws IOException {
+    load("", "SELECT count(*) FROM t WHERE id %s (:#in:a)".formatted(written));
+    assertThat(failure(List.of())).endsWith("Write " + advised);
+
+    load("", "SELECT count(*) FROM t WHERE id " + advised);
+    assertThat(run(List.of()).getMessage().getBody()).hasToString(rows);
   }
 
   @Test

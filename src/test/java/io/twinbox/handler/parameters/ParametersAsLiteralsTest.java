@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.handler.tree.TableVersions;
 import io.twinbox.testing.TwinboxTest;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.camel.CamelContext;
@@ -146,7 +146,8 @@ class ParametersAsLiteralsTest {
   private long nanoTime;
   private int questions;
   private int errors;
-  private final SqlParameterBinder binder = new SqlParameterBinder('#', () -> nanoTime);
+  private final SqlParameterBinder binder =
+      new SqlParameterBinder('#', new TableVersions(() -> nanoTime));
 
   private record Type(String name, List<Object> values) {
 
@@ -187,14 +188,8 @@ class ParametersAsLiteralsTest {
     database.close();
   }
 
-  static LongStream seeds() {
-    String[] range = System.getProperty("seeds", "1").split("-", -1);
-    return LongStream.rangeClosed(
-        Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
-  }
-
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @MethodSource("io.twinbox.testing.Seeds#chosen")
   void aParameterGivesTheSameResultAsALiteral(long seed) throws SQLException {
     Random random = new Random(seed);
     Comparison comparison = new Comparison(random, false);
@@ -254,7 +249,7 @@ class ParametersAsLiteralsTest {
       commit("DEALLOCATE ALL; DROP TABLE IF EXISTS t");
       commit("CREATE UNLOGGED TABLE t (id int PRIMARY KEY, c %s)".formatted(before.name));
       fill(before);
-      SqlParameterBinder fresh = new SqlParameterBinder('#', () -> nanoTime);
+      SqlParameterBinder fresh = new SqlParameterBinder('#', new TableVersions(() -> nanoTime));
       compare(fresh, statements, before, before, false);
       commit("DELETE FROM t; ALTER TABLE t ALTER c TYPE %s USING NULL".formatted(after.name));
       fill(after);
@@ -338,6 +333,22 @@ class ParametersAsLiteralsTest {
     questions = 0;
     assertThat(withParameter(binder, statement, "4.5")).startsWith("[3.0");
     assertThat(questions).isZero();
+  }
+
+  @Test
+  void theTypesOfAllStatementsAreCheckedWithOneQueryASecond() throws SQLException {
+    commit("DROP TABLE IF EXISTS t; CREATE TABLE t (id int, c int)");
+    for (int second = 0; second < 3; second++) {
+      questions = 0;
+      nanoTime += Duration.ofSeconds(1).toNanos();
+      for (int i = 0; i < 30; i++) {
+        assertThat(
+                withParameter(binder, "INSERT INTO t VALUES (%d, ?) RETURNING c".formatted(i), 3))
+            .isEqualTo("[3]");
+      }
+    }
+
+    assertThat(questions).isOne();
   }
 
   @Test

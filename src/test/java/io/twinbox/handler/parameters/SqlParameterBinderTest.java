@@ -3,7 +3,9 @@ package io.twinbox.handler.parameters;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,11 +21,16 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
@@ -250,20 +257,58 @@ class SqlParameterBinderTest {
         .isEqualTo("true");
   }
 
+  @ParameterizedTest
+  @CsvSource({"20, MERGE", "40, WITH", "150, WITH"})
+  void aSubqueryCanPassOnAnyNumberOfParametersInAnyOrder(int count, String command) {
+    JdbcTemplate jdbc = new JdbcTemplate(database);
+    assumeTrue(
+        command.equals("WITH")
+            || jdbc.queryForObject("SHOW server_version_num", Integer.class) >= 150_000);
+    List<String> types = List.of("text", "numeric(12, 2)", "int", "bool", "uuid");
+    List<Object> values = List.of("12", "1.50", 2, true, new UUID(0, 1).toString());
+    List<Integer> columns = new ArrayList<>(IntStream.range(0, count).boxed().toList());
+    Map<String, Object> payload =
+        columns.stream().collect(toMap(i -> "c" + i, i -> values.get(i % 5)));
+    jdbc.execute(
+        "CREATE TABLE wide%d (%s)"
+            .formatted(count, list(columns, i -> "c" + i + " " + types.get(i % 5))));
+    String source = list(columns, ":#c%1$d AS c%1$d"::formatted);
+    Collections.shuffle(columns.subList(0, 20), new Random(163));
+    String statement =
+        command.equals("WITH")
+            ? "WITH s AS (SELECT %2$s) INSERT INTO wide%1$d (%3$s) SELECT %4$s FROM s WHERE c0 <> lower('x') RETURNING c1"
+            : "MERGE INTO wide%1$d w USING (SELECT %2$s) AS s ON w.c0 = s.c0 WHEN NOT MATCHED THEN INSERT (%3$s) VALUES (%4$s)";
+    String sql =
+        statement.formatted(
+            count, source, list(columns, i -> "c" + i), list(columns, i -> "s.c" + i));
+
+    assertThat(send("handle", sql, payload)).doesNotStartWith("!");
+    payload.put("c1", "19.999");
+    assertThat(send("handle", sql, payload)).contains(":#c1 would be rounded");
+  }
+
+  private static String list(List<Integer> numbers, Function<Integer, String> item) {
+    return numbers.stream().map(item).collect(joining(", "));
+  }
+
   @Test
-  void theExpressionAroundAParameterIsFoundEvenInMalformedSql() {
-    String[] words = ":#a :#a ( ) [ ] , :: * = 1 coalesce( CASE WHEN THEN ELSE END AS '".split(" ");
-    Random random = new Random(36);
-    for (int i = 0; i < 500; i++) {
-      String sql = random.ints(10, 0, words.length).mapToObj(w -> words[w]).collect(joining(" "));
-      SqlParameters statement = SqlParameters.of(sql, '#');
-      for (SqlParameters.Placeholder parameter : statement.all()) {
-        Operand operand = Operand.of(statement, parameter);
-        assertThat(List.of(operand.start(), parameter.start(), parameter.end(), operand.end()))
-            .as(sql)
-            .isSorted();
-      }
-    }
+  void anErrorThatNoTypeCuresIsReportedInsteadOfThoseThatOneDoes(@TempDir Path topicDir)
+      throws Exception {
+    Files.writeString(
+        topicDir.resolve("handle.camel.yaml"),
+        """
+        - from:
+            uri: direct:handle
+            steps:
+              - to: sql:WITH s AS (SELECT :#a a, :#b b, :#c c) INSERT INTO t (n, i, m) TABLE s
+              - to: sql:WITH s AS (SELECT :#a a, :#b b) INSERT INTO t (n, i) TABLE s RETURNING typo
+        """);
+
+    assertThat(Checks.ofFiles(topicDir, TwinboxTest.dataSource(url), _ -> {}))
+        .extracting(Finding::problem)
+        .containsExactly(
+            "column \"m\" is of type mood but expression is of type text",
+            "column \"typo\" does not exist");
   }
 
   @Test
@@ -322,7 +367,7 @@ class SqlParameterBinderTest {
       return "! " + Causes.describe(exchange.getException());
     }
     List<?> rows = exchange.getMessage().getBody(List.class);
-    return rows.isEmpty()
+    return rows == null || rows.isEmpty()
         ? "no row"
         : String.valueOf(((Map<?, ?>) rows.get(0)).values().iterator().next());
   }

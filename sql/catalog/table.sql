@@ -1,0 +1,25 @@
+-- Describes the table or view with an oid, or one with a name. That need not be visible, because a handler can change its search path.
+WITH wanted (id, schema, name) AS (
+  SELECT CAST(? AS oid), CAST(? AS name), CAST(? AS name)
+)
+SELECT c.oid,
+       relname AS name,
+       (SELECT relname
+        FROM pg_class
+        WHERE oid = coalesce(pg_partition_root(c.oid), (SELECT min(inhparent) FROM pg_inherits WHERE inhrelid = c.oid), c.oid)) AS family,
+       relkind = 'v' AS is_view,
+       ARRAY(SELECT array_to_string((CAST(indkey AS int2[]))[:indnkeyatts - 1], ' ')
+             FROM pg_index
+             WHERE indrelid = c.oid AND indisunique AND indisvalid AND indpred IS NULL) AS unique_keys,
+       -- Locking a partitioned table would lock every partition. Of tables with one name, the handler may use another.
+       CASE WHEN relkind = 'r' AND NOT relhassubclass
+                 AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+                 AND NOT EXISTS (SELECT FROM pg_class WHERE relname = c.relname AND oid <> c.oid)
+              THEN format('%I.%I', nspname, relname)
+       END AS lock_name,
+       has_table_privilege(c.oid, 'UPDATE, DELETE') AS may_exclude
+FROM wanted
+JOIN pg_class AS c ON c.oid = id OR relname = name AND relpersistence <> 't' AND relkind IN ('r', 'p', 'v', 'm', 'f')
+JOIN pg_namespace AS n ON n.oid = relnamespace AND nspname = coalesce(schema, nspname)
+ORDER BY pg_table_is_visible(c.oid) DESC, c.oid
+LIMIT 1
