@@ -8,6 +8,7 @@ SELECT c.oid,
         FROM pg_class
         WHERE oid = coalesce(pg_partition_root(c.oid), (SELECT min(inhparent) FROM pg_inherits WHERE inhrelid = c.oid), c.oid)) AS family,
        relkind = 'v' AS is_view,
+       ARRAY(SELECT CAST(attname AS text) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 ORDER BY attnum) AS columns,
        ARRAY(SELECT array_to_string((CAST(indkey AS int2[]))[:indnkeyatts - 1], ' ')
              FROM pg_index
              WHERE indrelid = c.oid AND indisunique AND indisvalid AND indpred IS NULL) AS unique_keys,

@@ -6,4 +6,5 @@ SELECT CAST(relation AS regclass)
 FROM pg_catalog.pg_locks
 WHERE pid = pg_catalog.pg_backend_pid()
   AND relation >= 16384
-  AND pg_catalog.pg_relation_filenode(relation) <> coalesce((SELECT relfilenode FROM pg_catalog.pg_class WHERE oid = relation), 0)
+  AND pg_catalog.pg_relation_filenode(relation) <> ALL (SELECT relfilenode FROM pg_catalog.pg_class WHERE oid = relation)
+  AND pg_catalog.pg_relation_filenode(relation) IS NOT NULL

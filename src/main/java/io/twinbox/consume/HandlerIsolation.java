@@ -14,7 +14,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
@@ -46,7 +45,7 @@ class HandlerIsolation {
   RunMode current() {
     TableVersions versions = TableVersions.of(folder.camel());
     if (versions.areDue()) {
-      withConnection(session -> {
+      jdbc.execute((Connection session) -> {
         versions.renew(session);
         return null;
       });
@@ -63,11 +62,8 @@ class HandlerIsolation {
     ConsumerFolder of = folder;
     return isCurrent()
         ? decision.mode
-        : withConnection(session -> decide(of, new HandlerSql(of.statements(), session), session));
-  }
-
-  private RunMode withConnection(ConnectionCallback<RunMode> work) {
-    return jdbc.execute(work);
+        : jdbc.execute(
+            (Connection session) -> decide(of, new HandlerSql(of.statements(), session), session));
   }
 
   synchronized RunMode decide(ConsumerFolder of, HandlerSql sql, Connection session)

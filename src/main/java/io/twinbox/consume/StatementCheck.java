@@ -34,6 +34,9 @@ class StatementCheck implements HealthIndicator {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.startup");
 
+  private static final String MAY_TURN_OFF =
+      " If the statements work despite this check, for example because a function changes the role, set twinbox.consume.check-statements=false.";
+
   private final JdbcTemplate jdbc;
   private final ObjectProvider<HandlerIsolation> isolation;
   private volatile ConsumerFolder folder;
@@ -84,7 +87,8 @@ class StatementCheck implements HealthIndicator {
       isolation.getObject().decide(folder, sql, session);
       return "";
     }
-    return "This consumer takes no messages and is not ready, because its statements do not fit the database. It starts automatically once they do. If the statements work despite this check, for example because a function changes the role, set twinbox.consume.check-statements=false.\n"
+    return "This consumer takes no messages and is not ready, because its statements do not fit the database. It starts automatically once they do.%s\n"
+            .formatted(sql.mistakes(false).isEmpty() ? MAY_TURN_OFF : "")
         + findings.stream().map(Finding::toString).distinct().collect(Collectors.joining("\n"));
   }
 

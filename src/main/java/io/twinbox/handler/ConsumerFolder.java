@@ -17,7 +17,6 @@ import io.twinbox.handler.check.CallCheck;
 import io.twinbox.handler.tree.Concurrency;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -58,6 +57,8 @@ public final class ConsumerFolder {
 
   /** The statements that run in a message's transaction, in contrast to a call's lookups. */
   private final List<Statement> inTransaction = new ArrayList<>();
+
+  private HandlerSql sql;
 
   /** The folder's copy of the route apply, or null if it has none. */
   RouteCopy apply;
@@ -111,10 +112,10 @@ public final class ConsumerFolder {
   /**
    * Returns how the handler has to run.
    *
-   * @param sql the folder's {@link #statements}
+   * @param read the folder's {@link #statements}
    */
-  public RunMode runMode(HandlerSql sql, Environment settings) {
-    Concurrency handler = sql.concurrency(inTransaction);
+  public RunMode runMode(HandlerSql read, Environment settings) {
+    Concurrency handler = read.concurrency(inTransaction);
     Stream.concat(
             Steps.of(parts.get(RouteFile.HANDLE).routes()).stream()
                 .filter(step -> JavaSteps.runsJava(step, camel))
@@ -126,11 +127,9 @@ public final class ConsumerFolder {
     return RunMode.of(handler, settings);
   }
 
-  /** Reads the statements, and throws if that shows a mistake. Run {@link #guard} first. */
-  public HandlerSql readSql(Connection database) throws SQLException {
-    HandlerSql sql = new HandlerSql(statements, database);
-    throwIfAny(sql.mistakes(checksStatements()));
-    return sql;
+  /** Returns the statements as {@link #guard} has read them, if it had a database. */
+  public Optional<HandlerSql> sql() {
+    return Optional.ofNullable(sql);
   }
 
   public boolean checksStatements() {
@@ -257,6 +256,10 @@ public final class ConsumerFolder {
       } catch (StartupException e) {
         mistakes.addAll(e.findings());
       }
+    }
+    if (database != null) {
+      sql = new HandlerSql(statements, database);
+      mistakes.addAll(sql.mistakes(checksStatements()));
     }
     warnings.addAll(further.unused(all(ReachableRoutes::routes), camel));
     mistakes.addAll(0, further.mistakes);

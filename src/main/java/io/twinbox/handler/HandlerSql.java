@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.springframework.jdbc.UncategorizedSQLException;
 
 /** A consumer's statements as PostgreSQL reads them, and what the rules say about them. */
 public final class HandlerSql {
@@ -17,11 +18,15 @@ public final class HandlerSql {
   final Map<Statement, ParameterTypes> types = new LinkedHashMap<>();
   private final Catalog catalog;
 
-  public HandlerSql(List<Statement> statements, Connection database) throws SQLException {
+  public HandlerSql(List<Statement> statements, Connection database) {
     catalog = new Catalog(database);
-    for (Statement statement : statements) {
-      types.put(statement, new ParameterTypes(statement.placeholders(), database));
-      types.get(statement).model(catalog);
+    try {
+      for (Statement statement : statements) {
+        types.put(statement, new ParameterTypes(statement.placeholders(), database));
+        types.get(statement).model(catalog);
+      }
+    } catch (SQLException e) {
+      throw new UncategorizedSQLException("Reading the statements", null, e);
     }
   }
 

@@ -46,8 +46,9 @@ final class RequiredRows {
                   write.position(),
                   "nothing shows whether the write `%s` in WITH has changed a row, so a message is applied even if it changes none"
                       .formatted(write.name()),
-                  "Make it a statement of its own. Or add RETURNING, and let the main write select from `%1$s` without an aggregate or an outer join. If `%1$s` may change nothing, put the comment `-- on purpose` after `%1$s AS (`."
-                      .formatted(write.name())))
+                  "Make it a statement of its own. Or add RETURNING, and let the main write select from `%1$s` without an aggregate or an outer join. If `%1$s` may change nothing, put the comment `%2$s` after `%1$s AS (`."
+                      .formatted(
+                          write.name(), statement.inline() ? "/* on purpose */" : "-- on purpose")))
           .toList();
     }
     return statement.noRows() == NoRows.ALLOWED

@@ -35,9 +35,6 @@ public final class TopicCheck {
 
     /** Receives the routes, if these have no mistakes. */
     default void accepts(ConsumerFolder routes) {}
-
-    /** Receives the routes' statements, if a database has read them and they have no mistakes. */
-    default void reads(ConsumerFolder routes, HandlerSql sql) {}
   }
 
   private TopicCheck() {}
@@ -135,9 +132,6 @@ public final class TopicCheck {
       Connection parser = prepare.test(folder) ? connection : null;
       folder.guard(database == null ? NO_DATABASE : database, parser).forEach(listener::warn);
       listener.accepts(folder);
-      if (parser != null) {
-        listener.reads(folder, folder.readSql(parser));
-      }
       folder.startWithCamel();
       if (folder.apply != null) {
         folder.apply.tryOut();

@@ -3,6 +3,7 @@ package io.twinbox.bench;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Timestamp;
@@ -20,7 +21,8 @@ import org.springframework.util.FileSystemUtils;
  * Compares builds of Twinbox, which take turns. Each has its own jar, database and sample topic.
  * Arguments: produce, dispatch, consume or crash; the number of rounds; and the folders of the
  * built clones. The last one is compared with each of the others. The system properties `messages`
- * and `customers` change the load of consume.
+ * and `customers` change the load of consume, and `latency` delays the database by as many
+ * milliseconds.
  */
 public final class ReleasesBenchmark extends TwinboxTest {
 
@@ -28,6 +30,8 @@ public final class ReleasesBenchmark extends TwinboxTest {
   private static final int EVENTS = 100_000;
   private static final int MESSAGES = Integer.getInteger("messages", 20_000);
   private static final int CUSTOMERS = Integer.getInteger("customers", 5_000);
+
+  private static final int LATENCY = Integer.getInteger("latency", 0);
 
   private final Path clone;
   private final Recorder recorder = new Recorder();
@@ -38,6 +42,12 @@ public final class ReleasesBenchmark extends TwinboxTest {
     freshServices();
     databaseUrl = createEmptyDatabase();
     jdbc = new JdbcTemplate(dataSource(databaseUrl));
+    if (LATENCY > 0) {
+      int port = URI.create(databaseUrl.substring("jdbc:".length())).getPort();
+      Distance database = new Distance(port);
+      database.roundTrip(Duration.ofMillis(LATENCY));
+      databaseUrl = databaseUrl.replace(":" + port, ":" + database.port());
+    }
     createTopicAndSubscription(true);
     FileSystemUtils.copyRecursively(clone.resolve("topics/invoices"), topicDir);
     // It creates the tables of its version.

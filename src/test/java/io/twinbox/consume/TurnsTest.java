@@ -134,6 +134,24 @@ class TurnsTest extends TwinboxTest {
   }
 
   @Test
+  void aTableThatTheHandlerTruncatesIsNotLockedInAdvanceBecauseTwoMessagesWouldDeadlock()
+      throws Exception {
+    consume(
+        "SELECT pass(:#name); TRUNCATE discount; INSERT INTO discount VALUES (1); INSERT INTO invoice SELECT :#name, amount FROM discount");
+    publish("first");
+    awaitInvoices("total = 1", 1);
+    inApplication("SELECT pg_advisory_lock(1)");
+    publish("large");
+    awaitSessionsAtGate(1);
+
+    publish("small");
+
+    awaitInvoices("total = 1", 2);
+    inApplication("SELECT pg_advisory_unlock(1)");
+    awaitInvoices("total = 1", 3);
+  }
+
+  @Test
   void oneWorkerWaitsForTheTurnAsLongAsItTakes() throws Exception {
     consume(
         "INSERT INTO invoice VALUES (:#name, any_discount())",

@@ -8,7 +8,6 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.handler.CamelErrors;
 import io.twinbox.handler.ConsumerFolder;
-import io.twinbox.handler.HandlerSql;
 import io.twinbox.handler.RunMode;
 import io.twinbox.handler.Statement;
 import io.twinbox.handler.TopicCheck;
@@ -43,7 +42,7 @@ public final class FolderCheck implements TopicCheck.Listener {
   private final Map<String, String> unset = new LinkedHashMap<>();
 
   private boolean hasUnknownSql;
-  private RunMode runMode;
+  private Optional<RunMode> runMode = Optional.empty();
 
   public FolderCheck(Path dir, Consumer<Finding> warnings) {
     this.dir = dir;
@@ -136,16 +135,12 @@ public final class FolderCheck implements TopicCheck.Listener {
   public void accepts(ConsumerFolder routes) {
     routes.sharedProvider(settings).ifPresent(mistakes::add);
     statements.addAll(routes.statements());
-  }
-
-  @Override
-  public void reads(ConsumerFolder routes, HandlerSql sql) {
-    runMode = routes.runMode(sql, settings);
+    runMode = routes.sql().map(sql -> routes.runMode(sql, settings));
   }
 
   /** Returns how the handler runs, if {@link #mistakes} has read its SQL. */
   public Optional<RunMode> runMode() {
-    return Optional.ofNullable(runMode);
+    return runMode;
   }
 
   /** Brings the list of files in the folder's kustomization.yaml up to date. */

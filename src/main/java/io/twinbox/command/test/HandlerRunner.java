@@ -10,6 +10,8 @@ import io.twinbox.config.SettingsCheck;
 import io.twinbox.consume.DeadLetters;
 import io.twinbox.consume.MessageKey;
 import io.twinbox.errors.Causes;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.HandlerSql;
 import io.twinbox.handler.TopicCamel;
@@ -49,7 +51,9 @@ final class HandlerRunner implements AutoCloseable {
     call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
 
     folder.guard(database.connection, null);
-    database.jdbc.getJdbcOperations().execute((ConnectionCallback<HandlerSql>) folder::readSql);
+    ConnectionCallback<List<Finding>> mistakes =
+        session -> new HandlerSql(folder.statements(), session).mistakes(folder.checksStatements());
+    StartupException.throwIfAny(database.jdbc.getJdbcOperations().execute(mistakes));
     bindBeansOfApply();
     folder.loadApply();
     folder.startWithCamel();

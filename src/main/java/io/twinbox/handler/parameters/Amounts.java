@@ -27,7 +27,7 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
   private static final Pattern FRACTION =
       Pattern.compile("\\s*+[+-]?\\d*+\\.\\d++([eE][+-]?\\d+)?\\s*");
   private static final String NULL_IN_LIST =
-      "is or contains a null, so NOT IN would be true for no row. Fix the data first. Only if a null means nothing here, write <> ALL (array_remove(%s, NULL))";
+      "is or contains a null, so NOT IN would be true for no row. Fix the data first. Only if a null means nothing here, write <> ALL (array_remove(CAST(%s AS text[]), NULL)), with the column's type instead of text";
 
   /** A FLOAT64 is printed with up to 17 digits, of which only 15 are certain. */
   private static final int FLOAT_DIGITS = 17;

@@ -238,8 +238,10 @@ record TypedValues(
     if (whole == null) {
       // Allow a fraction that the SQL multiplies or divides, even if the result goes into an
       // integer column. For example, 19.99 * 100 is a whole number.
-      decimal = types.usesOfDecimal(database, i).roundings().stream().noneMatch(Limit::isInteger);
-    } else if (types.uses(i).isDivided()) {
+      decimal =
+          types.model().hasAllTrees()
+              && types.usesOfDecimal(database, i).roundings().stream().noneMatch(Limit::isInteger);
+    } else if (types.uses(i).isDivided() || !types.model().hasAllTrees()) {
       decimal = !types.usesOfDecimal(database, i).endsAsInteger();
     } else {
       // Prefer to bind a whole number as an integer, so that PostgreSQL can use an index. Use a

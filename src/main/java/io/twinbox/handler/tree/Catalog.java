@@ -76,6 +76,7 @@ public final class Catalog {
       String name,
       String family,
       boolean isView,
+      List<String> columns,
       List<Set<Integer>> uniqueKeys,
       String lockName,
       boolean mayExclude) {}
@@ -133,6 +134,7 @@ public final class Catalog {
                 row.getString("name"),
                 row.getString("family"),
                 row.getBoolean("is_view"),
+                List.of((String[]) row.getArray("columns").getArray()),
                 Stream.of((String[]) row.getArray("unique_keys").getArray())
                     .map(key ->
                         Splitter.on(' ').splitToStream(key).map(Integer::valueOf).collect(toSet()))
@@ -142,7 +144,7 @@ public final class Catalog {
     String written = String.valueOf(name.name());
     return query("table", table, name.oid(), name.schema(), name.name()).stream()
         .findAny()
-        .orElse(new Table(0, written, written, false, List.of(), null, false));
+        .orElse(new Table(0, written, written, false, List.of(), List.of(), null, false));
   }
 
   /**

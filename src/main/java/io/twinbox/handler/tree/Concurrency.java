@@ -51,6 +51,7 @@ public final class Concurrency {
   private final List<String> unknown = new ArrayList<>();
   private final List<Table> named = new ArrayList<>();
   private boolean takesLock;
+  private boolean excludesReaders;
 
   /** Adds one of the handler's steps. They must come in the order of the route. */
   public void add(String place, SqlModel model, Catalog catalog) {
@@ -61,6 +62,7 @@ public final class Concurrency {
               ? place
               : "the function %s, which %s runs,".formatted(code.routine().name(), place);
       takesLock |= isDirect && code.effects().takesLock;
+      excludesReaders |= code.effects().excludesReaders;
       if (code.effects().isOpaque) {
         addUnknown(who + " has code that may read any table");
       }
@@ -151,15 +153,19 @@ public final class Concurrency {
    * snapshot from before its lock.
    */
   public List<String> readTables(Mode mode) {
-    return lockNames(use ->
-        mode == Mode.SERIALIZABLE
-            ? readsRows(use)
-            : !use.isDirect() && use.code().routine().isStable());
+    // Two messages that share a table would deadlock when both go on to lock it exclusively.
+    return excludesReaders
+        ? List.of()
+        : lockNames(use ->
+            mode == Mode.SERIALIZABLE
+                ? readsRows(use)
+                : !use.isDirect() && use.code().routine().isStable());
   }
 
   /** Returns whether the handler may read a table that {@link #readTables} cannot lock. */
   public boolean readsOtherTables() {
-    return !unknown.isEmpty()
+    return excludesReaders
+        || !unknown.isEmpty()
         || uses.stream().anyMatch(use -> readsRows(use) && use.table().lockName() == null);
   }
 

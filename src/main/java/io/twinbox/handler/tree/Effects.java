@@ -79,6 +79,9 @@ final class Effects {
   /** Whether it asks for a lock, in contrast to the locks that every write takes. */
   boolean takesLock;
 
+  /** Whether it may lock a whole table against readers, as TRUNCATE does. */
+  boolean excludesReaders;
+
   /** Whether it runs code that cannot be read in advance, such as a string that it has built. */
   boolean isOpaque;
 

@@ -60,6 +60,7 @@ public final class SqlModel {
     for (Words words : all) {
       Optional<Analysis> exact =
           trees.stream().skip(statements.size()).findFirst().flatMap(it -> read(it, catalog));
+      hasAllTrees &= exact.isPresent() || words.countParameters() == 0;
       Analysis analysis = exact.orElseGet(() -> words.analyse(catalog));
       words.procedures(catalog).forEach(analysis.effects()::call);
       statements.add(analysis);
@@ -135,7 +136,10 @@ public final class SqlModel {
             .formatted(cause));
   }
 
-  /** Returns false if PostgreSQL cannot parse a statement, for example for lack of its table. */
+  /**
+   * Returns false if PostgreSQL cannot parse a statement, for example for lack of its table, or
+   * does not show where its parameters go.
+   */
   public boolean hasAllTrees() {
     return hasAllTrees;
   }

@@ -1,9 +1,12 @@
 package io.twinbox.handler.tree;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.twinbox.files.SqlText;
 import io.twinbox.handler.tree.Analysis.Query;
 import io.twinbox.handler.tree.Catalog.Name;
 import io.twinbox.handler.tree.Catalog.Routine;
+import io.twinbox.handler.tree.Catalog.Table;
 import io.twinbox.handler.tree.Effects.Access;
 import io.twinbox.handler.tree.Effects.Action;
 import io.twinbox.handler.tree.Effects.Search;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The words of one SQL statement. They stand in for a tree where PostgreSQL has none: in PL/pgSQL,
@@ -162,15 +166,13 @@ record Words(String sql, List<Word> words) {
 
   void addEffects(Effects effects, Catalog catalog) {
     effects.isOpaque |= has("execute") || has("refresh");
+    effects.excludesReaders |= Stream.of("lock", "truncate", "alter", "drop").anyMatch(this::has);
     effects.takesLock |=
         has("lock")
             || IntStream.concat(find("update"), find("share")).anyMatch(this::isLockingClause);
     for (int i = 0; i < words.size(); i++) {
       for (Action action : actions(i)) {
-        Search search =
-            action.writes() && !action.inserts() ? new Search(Set.of(), Set.of()) : null;
-        effects.accesses.add(
-            new Access(action, catalog.table(name(i + 1)), search, Access.ANY_COLUMN));
+        effects.accesses.add(access(action, catalog.table(name(i + 1))));
       }
       if (get(i + 1).equals("(")
           && isName(i)
@@ -181,6 +183,31 @@ record Words(String sql, List<Word> words) {
         effects.calls.add(Routine.anonymous(string(words.get(i))));
       }
     }
+  }
+
+  private Access access(Action action, Table table) {
+    int where = find("where").findFirst().orElse(words.size());
+    Set<Integer> filters =
+        columns(table, IntStream.range(where, find("returning").findFirst().orElse(words.size())));
+    return new Access(
+        action,
+        table,
+        action.writes() && !action.inserts() ? new Search(filters, Set.of()) : null,
+        action == Action.UPDATE ? columns(table, assigned()) : Access.ANY_COLUMN);
+  }
+
+  /** Returns the words that may be on the left side of an assignment, as in SET (a, b) = …. */
+  private IntStream assigned() {
+    return IntStream.range(0, words.size())
+        .filter(i -> Set.of("set", ",", "(").contains(get(i - 1)));
+  }
+
+  /** Returns the numbers of the table's columns that the words with these indexes may name. */
+  private Set<Integer> columns(Table table, IntStream indexes) {
+    return indexes
+        .mapToObj(i -> table.columns().indexOf(unquoted(i)) + 1)
+        .filter(number -> number > 0)
+        .collect(toSet());
   }
 
   /** Returns what the statement does to the table whose name follows this word. */

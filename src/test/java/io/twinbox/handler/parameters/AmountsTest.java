@@ -267,6 +267,10 @@ class AmountsTest {
     load("", "CALL take(:#a * 19 / 100)");
 
     assertThat(run(119).getMessage().getBody(BigDecimal.class)).isEqualByComparingTo("22.61");
+
+    // PostgreSQL prints no tree for this.
+    load("", "CREATE TEMP TABLE tax AS SELECT :#a * 19 / 100 AS n WITH DATA");
+    assertThat(failure(new BigDecimal("1.5"))).contains("does not fit the integer");
   }
 
   @ParameterizedTest

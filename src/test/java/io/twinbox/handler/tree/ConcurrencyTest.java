@@ -145,6 +145,8 @@ class ConcurrencyTest {
           ONE_AT_A_TIME  | n := (SELECT count(*) FROM generate_series(1, 2) AS g, entry); INSERT INTO entry_0 VALUES (n)
           ONE_AT_A_TIME  | n := (SELECT balance FROM funds); UPDATE account SET balance = n
           ONE_AT_A_TIME  | IF is_free(1) THEN INSERT INTO audit VALUES (1); END IF
+          ONE_AT_A_TIME  | UPDATE account SET is_open = false WHERE owner = 1 AND is_open; UPDATE account SET is_open = true WHERE id = 1
+          READ_COMMITTED | UPDATE account SET balance = balance - n WHERE id = 1; UPDATE account SET balance = n WHERE id = 2
           ONE_AT_A_TIME  | EXECUTE 'SELECT ' || n
           READ_COMMITTED | INSERT INTO audit VALUES (concat(extract(year FROM now()), 'FROM audit')) /* FROM audit */
           READ_COMMITTED | UPDATE account SET balance = balance + 1; DELETE FROM audit; RAISE NOTICE USING HINT = 'a'
