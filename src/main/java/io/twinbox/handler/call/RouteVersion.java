@@ -30,7 +30,7 @@ record RouteVersion(String hash, String files) {
    * Raise this in a release that may build a different request from the same route. Neither that
    * release nor an older one then repeats the other's open calls, as each finds another hash.
    */
-  private static final int REQUEST_RULES = 2;
+  private static final int REQUEST_RULES = 3;
 
   private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
 

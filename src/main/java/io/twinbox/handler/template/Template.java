@@ -19,6 +19,7 @@ import org.apache.camel.language.simple.ast.OtherExpression;
 import org.apache.camel.language.simple.ast.SimpleNode;
 import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.support.builder.ExpressionBuilder;
+import org.apache.camel.util.ObjectHelper;
 
 /**
  * An expression in Camel's Simple language. In a call, it records which parts of its result are
@@ -27,9 +28,14 @@ import org.apache.camel.support.builder.ExpressionBuilder;
  */
 public final class Template extends ExpressionAdapter {
 
-  /** Matches functions whose results come from the route or its settings, not from the message. */
+  /**
+   * Matches a function whose result comes from the route or its settings, up to the end of its
+   * name.
+   */
   private static final Pattern SETTING =
-      Pattern.compile("\\$\\{(properties:|env[.:]|sys(env)?[.:]|headers?[.:\\[]CamelHttp)");
+      Pattern.compile(
+          "\\$\\{(properties:|env[.:]|sys(env)?[.:]|headers?[.:\\[]CamelHttp)(%s|[^{}:])*+"
+              .formatted(Names.FUNCTION));
 
   /**
    * Matches a function that reads an environment variable. Camel bypasses {@link Secrets} for such
@@ -48,14 +54,28 @@ public final class Template extends ExpressionAdapter {
   private static final Pattern ALLOWS_NULL =
       Pattern.compile("\\{(optional|iif|not|isEmpty)\\(| \\?:? ");
 
-  /** A part of the template. If it tests a value, as `?:` does, that value may be absent. */
+  /**
+   * A part of the template. If it tests a value, as `?:` does, that value may be absent.
+   *
+   * @param isSetting whether every value that it can have is a setting or the route's own text
+   * @param preferred the left side of `?:`, or null
+   */
   private record Node(
       String source,
       Expression expression,
       boolean isLiteral,
       boolean isSetting,
       boolean testsValues,
-      Field field) {
+      Field field,
+      Node preferred) {
+
+    /** Trust follows the value, so a setting does not pass it on to its default. */
+    boolean givesSetting(Exchange exchange) {
+      return isSetting
+          || (preferred != null
+              && preferred.givesSetting(exchange)
+              && ObjectHelper.isNotEmpty(preferred.expression.evaluate(exchange, Object.class)));
+    }
 
     void reportAbsentField(Exchange exchange) {
       Absent absent = field == null || !Absent.areCollected() ? null : field.absence(exchange);
@@ -177,7 +197,8 @@ public final class Template extends ExpressionAdapter {
     // Do not escape text that the route's author has supplied. That is a setting, or a string that
     // is quoted in the expression itself, such as 'a' in `condition ? 'a' : 'b'`.
     boolean isOwn =
-        node.isSetting || (value instanceof String text && node.source.contains("'" + text + "'"));
+        node.givesSetting(exchange)
+            || (value instanceof String text && node.source.contains("'" + text + "'"));
     return isOwn ? Texts.of(exchange).own(value) : value;
   }
 
@@ -186,7 +207,7 @@ public final class Template extends ExpressionAdapter {
     Object value =
         node.isLiteral ? node.expression.evaluate(exchange, Object.class) : value(node, exchange);
     String text = exchange.getContext().getTypeConverter().convertTo(String.class, exchange, value);
-    if (node.isLiteral || node.isSetting) {
+    if (node.isLiteral || node.givesSetting(exchange)) {
       return new Own(Objects.toString(text, ""));
     }
     if (value instanceof List<?> items && items.stream().allMatch(texts::isJson)) {
@@ -211,20 +232,24 @@ public final class Template extends ExpressionAdapter {
 
     @Override
     protected Expression doParseExpression() {
-      for (SimpleNode node : nodes) {
-        Expression part = node.createExpression(camelContext, expression);
-        part.init(camelContext);
-        String source = node.toString();
-        parts.add(
-            new Node(
-                source,
-                part,
-                node instanceof LiteralNode,
-                SETTING.matcher(source).lookingAt(),
-                node instanceof OtherExpression || source.startsWith("${isEmpty("),
-                Field.of(camelContext, source)));
-      }
+      nodes.forEach(node -> parts.add(part(node)));
       return ExpressionBuilder.constantExpression("");
+    }
+
+    private Node part(SimpleNode node) {
+      Expression part = node.createExpression(camelContext, expression);
+      part.init(camelContext);
+      String source = node.toString();
+      return new Node(
+          source,
+          part,
+          node instanceof LiteralNode,
+          SETTING.matcher(source).lookingAt()
+              && !SETTING.matcher(source).replaceAll("").contains("{")
+              && !source.contains(" ? "),
+          node instanceof OtherExpression || source.startsWith("${isEmpty("),
+          Field.of(camelContext, source),
+          node instanceof DefaultOperator choice ? part(choice.getLeft()) : null);
     }
   }
 }

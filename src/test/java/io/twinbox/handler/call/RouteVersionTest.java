@@ -94,7 +94,7 @@ class RouteVersionTest {
   void theRouteHashIgnoresCommentsIdsAndDescriptions() {
     assertThat(of(ROUTE))
         .as("databases keep it")
-        .isEqualTo("c2bc78facd8e9b13")
+        .isEqualTo("9afc5b124ff70211")
         .isEqualTo(of("# Charges\r\n" + ROUTE.replace("{name", "{id: key, description: Key, name")))
         .isNotEqualTo(of(ROUTE.replace("/charge", "/pay")));
   }

@@ -73,6 +73,25 @@ class TemplateTest extends CallRouteFixture {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ${env.UNSET_NICK} ?: ${body[v]}                        | &lt;b&gt;
+          ${env.UNSET_NICK} ?: ${sys.unset.nick} ?: ${body[v]}   | &lt;b&gt;
+          ${env.UNSET_NICK} ?: ${properties:unset.nick:<i>}      | <i>
+          ${properties:unset.nick:<i>} ?: ${body[v]}             | <i>
+          """)
+  void aDefaultFromTheMessageIsEscapedAlthoughTheSettingBeforeItIsNot(
+      String expression, String sent) {
+    payload = "{\"v\": \"<b>\"}";
+
+    Request request = send("{setBody: {simple: '<p>Hello %s </p>'}}".formatted(expression));
+
+    assertThat(request.body()).isEqualTo("<p>Hello %s </p>".formatted(sent));
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "{setHeader: {name: CamelHttpPath, simple: TEXT}}",
