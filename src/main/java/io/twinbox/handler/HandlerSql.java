@@ -4,6 +4,7 @@ import io.twinbox.errors.Finding;
 import io.twinbox.handler.parameters.ParameterTypes;
 import io.twinbox.handler.tree.Catalog;
 import io.twinbox.handler.tree.Concurrency;
+import io.twinbox.handler.tree.RowCounts;
 import io.twinbox.handler.tree.SqlModel;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -56,7 +57,12 @@ public final class HandlerSql {
   /** Returns what the given statements, which run in one transaction, read, write and lock. */
   Concurrency concurrency(List<Statement> inTransaction) {
     Concurrency concurrency = new Concurrency();
-    inTransaction.forEach(it -> concurrency.add(it.place(), model(it), catalog));
+    inTransaction.forEach(it ->
+        concurrency.add(
+            it.place(),
+            model(it),
+            it.noRows() == Statement.NoRows.FAIL && !RowCounts.hasWaiver(it.text()),
+            catalog));
     return concurrency;
   }
 }

@@ -46,7 +46,7 @@ final class RequiredRows {
                   write.position(),
                   "nothing shows whether the write `%s` in WITH has changed a row, so a message is applied even if it changes none"
                       .formatted(write.name()),
-                  "Make it a statement of its own. Or add RETURNING, and let the main write select from `%1$s` without an aggregate or an outer join. If `%1$s` may change nothing, put the comment `%2$s` after `%1$s AS (`."
+                  "Make it a statement of its own. Or add RETURNING, and make the main statement an INSERT … SELECT, UPDATE or MERGE that has no row unless `%1$s` has one, or an unfiltered SELECT from `%1$s`. If `%1$s` may change nothing, put the comment `%2$s` after `%1$s AS (`."
                       .formatted(
                           write.name(), statement.inline() ? "/* on purpose */" : "-- on purpose")))
           .toList();

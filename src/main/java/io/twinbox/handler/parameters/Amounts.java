@@ -27,7 +27,7 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
   private static final Pattern FRACTION =
       Pattern.compile("\\s*+[+-]?\\d*+\\.\\d++([eE][+-]?\\d+)?\\s*");
   private static final String NULL_IN_LIST =
-      "is or contains a null, so NOT IN would be true for no row. Fix the data first. Only if a null means nothing here, write <> ALL (array_remove(CAST(%s AS text[]), NULL)), with the column's type instead of text";
+      "contains a null, so NOT IN would be true for no row. Fix the data first. Only if a null means nothing here, write <> ALL (array_remove(CAST(%s AS text[]), NULL)), with the column's type instead of text";
 
   /** A FLOAT64 is printed with up to 17 digits, of which only 15 are certain. */
   private static final int FLOAT_DIGITS = 17;
@@ -46,11 +46,11 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
                 .formatted(types.uses(i).isExcluded() ? "<> ALL" : "= ANY"));
       }
       for (Limit cut : types.uses(i).cuts()) {
-        if (elements(values.get(i)).stream().anyMatch(it -> length(it) > cut.length())) {
+        if (longest(values.get(i), types.uses(i).isTrimmed()) > cut.length()) {
           throw rejected(
               i,
-              "would be cut, because it is cast to %s. Cast it to text. Only if cutting is meant, write left(%%s, %d)"
-                  .formatted(cut.type(), cut.length()));
+              "would be cut, because it is cast to %s. Cast it to text. Only if cutting is meant, write left(%s, %d)"
+                  .formatted(cut.type(), single(i), cut.length()));
         }
       }
       if (values.get(i) != null && harm(values, i) == Harm.NOT_IN) {
@@ -68,7 +68,11 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
     for (int i = 0; i < values.size(); i++) {
       Harm harm = harm(values, i);
       if (harm != Harm.NONE && !isOptional.test(i)) {
-        throw harm == Harm.NOT_IN ? rejected(i, NULL_IN_LIST) : nullInCalculation(i, values.get(i));
+        throw harm == Harm.NOT_IN
+            ? rejected(
+                i,
+                "is null, so NOT IN would be true for no row. Fix the data first, or test it with IS NULL")
+            : nullInCalculation(i, values.get(i));
       }
       for (Object element : isList(i) ? elements(values.get(i)) : singleton(values.get(i))) {
         requireExact(i, element);
@@ -85,11 +89,13 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
     return value instanceof Collection<?> list ? list : singleton(value);
   }
 
-  /** Trailing spaces do not count, as in PostgreSQL. */
-  private static int length(Object value) {
-    String text =
-        value instanceof byte[] bytes ? new String(bytes, UTF_8) : Objects.toString(value, "");
-    return (int) text.stripTrailing().codePoints().count();
+  /** Returns the characters of the longest text. Trailing spaces do not count, as in PostgreSQL. */
+  private static long longest(Object value, boolean isTrimmed) {
+    return elements(value).stream()
+        .map(it -> it instanceof byte[] bytes ? new String(bytes, UTF_8) : Objects.toString(it, ""))
+        .mapToLong(text -> (isTrimmed ? text.strip() : text.stripTrailing()).codePoints().count())
+        .max()
+        .orElse(0);
   }
 
   private Nulls nulls(List<Object> values, int i) {
@@ -126,7 +132,7 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
                 || value instanceof Float
                 || (value instanceof String text && FRACTION.matcher(text).matches());
     BigDecimal number = mayBeRounded ? NumberText.parse(value.toString()) : null;
-    if (number == null || number.signum() == 0 || types.error() != null) {
+    if (number == null || number.signum() == 0) {
       return;
     }
     for (Limit limit : types.usesOfDecimal(database, i).roundings()) {
@@ -139,7 +145,8 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
             "would be rounded, because it is stored as %s. Widen that type. Only if rounding is meant, write %s"
                 .formatted(
                     limit.type(),
-                    decimals == null ? "CAST(%s AS real)" : "round(%s, " + decimals + ")"));
+                    (decimals == null ? "CAST(%s AS real)" : "round(%s, " + decimals + ")")
+                        .formatted(single(i))));
       }
     }
   }
@@ -158,11 +165,15 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
   }
 
   private IllegalArgumentException rejected(int i, String problem) {
-    // The advice for a list is to pass it as one array.
     String written = statement.written(i);
     return new IllegalArgumentException(
         "The value of %s %s"
             .formatted(written, problem.replace("%s", written.replace("#in:", "#"))));
+  }
+
+  /** Returns how advice refers to a single value, because round and left take no array. */
+  private String single(int i) {
+    return isList(i) ? "each element of unnest(%s)" : "%s";
   }
 
   private IllegalArgumentException nullInCalculation(int i, Object value) {
@@ -173,10 +184,11 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
     }
     String name = Objects.toString(statement.all().get(i).name(), "name");
     return new IllegalArgumentException(
-        "The value of %1$s is null, so a calculation with it would result in NULL. Fix the data first, or give it a default, as in coalesce(%1$s, 0). Only if NULL is meant, write :%2$s${optional(%3$s)}"
+        "The value of %1$s is null, so a calculation with it would result in NULL. Fix the data first, or give it a default, as in coalesce(%1$s, %4$s). Only if NULL is meant, write :%2$s${optional(%3$s)}"
             .formatted(
                 statement.written(i),
                 statement.mark(),
-                name.startsWith("$") ? name : "${body[" + name + "]}"));
+                name.startsWith("$") ? name : "${body[" + name + "]}",
+                types.uses(i).isJoined() ? "''" : "0"));
   }
 }

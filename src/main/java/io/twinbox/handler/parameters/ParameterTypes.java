@@ -101,7 +101,7 @@ public final class ParameterTypes {
    */
   Uses usesOfDecimal(Connection database, int i) throws SQLException {
     String decimal = type(i).startsWith("_") ? "_numeric" : "numeric";
-    if (!NARROW_NUMBERS.contains(type(i)) || !accepts(database, i, decimal)) {
+    if (error() == null && !(NARROW_NUMBERS.contains(type(i)) && accepts(database, i, decimal))) {
       return uses(i);
     }
     if (!usesOfDecimals.containsKey(i)) {

@@ -11,6 +11,8 @@ final class Assumption {
 
   enum Truth {
     FALSE,
+    /** Like FALSE, this selects no row, but neither does its negation. */
+    NULL,
     UNKNOWN,
     TRUE
   }
@@ -35,7 +37,14 @@ final class Assumption {
                 inputs.stream().map(this::truth).min(Comparator.naturalOrder()).orElse(Truth.TRUE);
             case OR ->
                 inputs.stream().map(this::truth).max(Comparator.naturalOrder()).orElse(Truth.FALSE);
-            case NOT -> Truth.values()[2 - truth(inputs.getFirst()).ordinal()];
+            case NOT ->
+                switch (truth(inputs.getFirst())) {
+                  case TRUE -> Truth.FALSE;
+                  case FALSE -> Truth.TRUE;
+                  case NULL, UNKNOWN -> truth(inputs.getFirst());
+                };
+            // A comparison may be meant to filter a list, but not to drop all rows.
+            case FUNCTION -> nulls(value) == Nulls.SOME_ROWS ? Truth.NULL : Truth.UNKNOWN;
             case IS_NULL -> isNull(inputs.getFirst()) ? Truth.TRUE : Truth.UNKNOWN;
             case ONE_OF, IF -> inputs.size() == 1 ? truth(inputs.getFirst()) : Truth.UNKNOWN;
             default -> Truth.UNKNOWN;
@@ -48,7 +57,7 @@ final class Assumption {
   List<Value> candidates(Value choice) {
     return switch (choice.condition == null ? Truth.UNKNOWN : truth(choice.condition)) {
       case TRUE -> choice.inputs.subList(0, 1);
-      case FALSE -> choice.inputs.subList(1, choice.inputs.size());
+      case FALSE, NULL -> choice.inputs.subList(1, choice.inputs.size());
       case UNKNOWN -> choice.inputs;
     };
   }

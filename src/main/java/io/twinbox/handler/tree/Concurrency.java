@@ -3,6 +3,7 @@ package io.twinbox.handler.tree;
 import io.twinbox.handler.tree.Catalog.Table;
 import io.twinbox.handler.tree.Effects.Access;
 import io.twinbox.handler.tree.Effects.Action;
+import io.twinbox.handler.tree.Effects.Search;
 import io.twinbox.handler.tree.SqlModel.Code;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +28,12 @@ public final class Concurrency {
   /** A mode, and the reason for it, which can follow the word "because". */
   public record Choice(Mode mode, String reason) {}
 
-  /** One use of a table, and who makes it. */
-  private record Use(String who, Code code, Access access) {
+  /**
+   * One use of a table, and who makes it.
+   *
+   * @param failsWithoutRow whether the message fails if the search finds no row
+   */
+  private record Use(String who, Code code, Access access, boolean failsWithoutRow) {
 
     boolean isDirect() {
       return code.routine() == null;
@@ -53,8 +58,12 @@ public final class Concurrency {
   private boolean takesLock;
   private boolean excludesReaders;
 
-  /** Adds one of the handler's steps. They must come in the order of the route. */
-  public void add(String place, SqlModel model, Catalog catalog) {
+  /**
+   * Adds one of the handler's steps. They must come in the order of the route.
+   *
+   * @param mustChangeRows whether the step fails if one of its updates finds no row
+   */
+  public void add(String place, SqlModel model, boolean mustChangeRows, Catalog catalog) {
     for (Code code : model.reach(catalog)) {
       boolean isDirect = code.routine() == null;
       String who =
@@ -68,7 +77,9 @@ public final class Concurrency {
       }
       for (Access access : code.effects().accesses) {
         named.add(access.table());
-        Use use = new Use(who, code, access);
+        Use use =
+            new Use(
+                who, code, access, mustChangeRows && isDirect && access.action() == Action.UPDATE);
         if (access.table().isView()) {
           addUnknown(use.says("uses the view %s, whose tables are unknown"));
         }
@@ -113,32 +124,31 @@ public final class Concurrency {
 
   /** Returns how another message could make this use of a table see the wrong rows. */
   private Optional<String> race(Use use) {
-    Access access = use.access();
     String problem = null;
+    Search search = use.access().search();
     if (use.action().reads() && any(use, other -> other.action().writes())) {
       problem =
           "reads %s, which the handler also changes, and no lock is known to cover those rows";
-    } else if (access.search() != null && any(use, other -> mayAddRow(other, use))) {
-      problem = "searches %s, into which the handler also inserts, and no lock covers a new row";
-    } else if (access.search() != null
-        && !access.searchesByKey()
-        && any(
-            use,
-            other ->
-                !other.equals(use) && other.access().updatesAnyOf(access.search().filters()))) {
-      problem = "searches %s by a column that the handler also changes";
+    } else if (search != null && !(use.failsWithoutRow() && use.access().searchesByKey())) {
+      // A search locks only the rows that it finds, so it can miss one that is about to match.
+      if (any(use, other -> other.action().inserts() && !isSafe(use, other))) {
+        problem = "searches %s, into which the handler also inserts, and no lock covers a new row";
+      } else if (any(
+          use, other -> other.access().updatesAnyOf(search.filters()) && !isSafe(use, other))) {
+        problem = "searches %s by a column that the handler also changes";
+      }
     }
     return Optional.ofNullable(problem).map(use::says);
   }
 
-  /** ON CONFLICT waits for another message's row, which a later search by its key then finds. */
-  private boolean mayAddRow(Use insert, Use search) {
-    boolean isSafe =
-        insert.action() != Action.INSERT
-            && search.access().searchesByKey()
-            && (uses.indexOf(insert) < uses.indexOf(search)
-                || (insert.action() == Action.INSERT_OR_UPDATE && search.action() != Action.LOCK));
-    return insert.action().inserts() && !isSafe;
+  /**
+   * Returns whether a search for one row is safe from another message's write. An earlier insert
+   * has waited for that row. And if an update skips the row, that is as if it had come first.
+   */
+  private boolean isSafe(Use search, Use write) {
+    return search.access().searchesByKey()
+        && (write.equals(search)
+            || (write.action().inserts() && uses.indexOf(write) < uses.indexOf(search)));
   }
 
   private boolean any(Use ofTable, Predicate<Use> test) {

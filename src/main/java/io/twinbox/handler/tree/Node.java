@@ -131,8 +131,9 @@ final class Node {
     return flatten(new ArrayList<>(fields.values()));
   }
 
+  /** Returns this node after those inside it. */
   Iterable<Node> withDescendants() {
-    return Traverser.forTree(Node::children).depthFirstPreOrder(this);
+    return Traverser.forTree(Node::children).depthFirstPostOrder(this);
   }
 
   /** Returns this node and those around it, from the inside out. */

@@ -87,7 +87,7 @@ public final class NullFlow {
       case COALESCE ->
           assumption.isNull(input)
               && !(assumption.isNull(user) && input.equals(user.inputs.getLast()));
-      case AND, OR -> assumption.truth(user) != Truth.UNKNOWN;
+      case AND, OR -> Set.of(Truth.TRUE, Truth.FALSE).contains(assumption.truth(user));
       case IF -> !input.equals(user.condition) && !assumption.candidates(user).contains(input);
       default -> false;
     };

@@ -19,6 +19,8 @@ import java.util.Set;
  */
 public final class RowCounts {
 
+  private static final String WAIVER = "on purpose";
+
   /** A write in WITH that can change no row unnoticed, and its position in the SQL. */
   public record Unchecked(String name, int position) {}
 
@@ -40,12 +42,16 @@ public final class RowCounts {
     List<Words> texts = Words.statements(sql.toString());
     List<WithQuery> written = texts.stream().flatMap(it -> it.withQueries().stream()).toList();
     Set<WithQuery> waived = new HashSet<>();
-    for (int comment : sql.commentsWith("on purpose")) {
+    for (int comment : sql.commentsWith(WAIVER)) {
       waived.add(ownerOf(comment, written, sql));
     }
     for (int i = 0; i < Math.min(texts.size(), model.statements.size()); i++) {
       add(i, model.statements.get(i), texts.get(i).withQueries(), waived);
     }
+  }
+
+  public static boolean hasWaiver(SqlText sql) {
+    return !sql.commentsWith(WAIVER).isEmpty();
   }
 
   /** Returns whether SQL has any write that may have to change a row. */

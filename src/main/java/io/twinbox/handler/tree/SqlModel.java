@@ -47,20 +47,17 @@ public final class SqlModel {
   /** The parameters of all statements. One that no tree shows has no users. */
   final List<Value> parameters = new ArrayList<>();
 
-  private boolean hasAllTrees;
+  private boolean hasAllTrees = true;
 
   /**
    * @param jdbc one or more statements, with {@code ?} for each parameter
    * @param declared the types of the parameters that PostgreSQL is not to infer, by their indexes
    */
   public SqlModel(String jdbc, Map<Integer, String> declared, Catalog catalog) throws SQLException {
-    List<Words> all = Words.statements(jdbc);
-    List<String> trees =
-        trees(catalog.connection, all.stream().map(Words::withTree).toList(), declared);
-    for (Words words : all) {
-      Optional<Analysis> exact =
-          trees.stream().skip(statements.size()).findFirst().flatMap(it -> read(it, catalog));
-      hasAllTrees &= exact.isPresent() || words.countParameters() == 0;
+    for (Words words : Words.statements(jdbc)) {
+      Optional<String> tree = tree(catalog.connection, words, declared);
+      Optional<Analysis> exact = tree.flatMap(it -> read(it, catalog));
+      hasAllTrees &= exact.isPresent() || (tree.isPresent() && words.countParameters() == 0);
       Analysis analysis = exact.orElseGet(() -> words.analyse(catalog));
       words.procedures(catalog).forEach(analysis.effects()::call);
       statements.add(analysis);
@@ -70,41 +67,39 @@ public final class SqlModel {
     }
   }
 
-  /** Returns the trees of the statements before the first one that PostgreSQL rejects. */
-  private List<String> trees(Connection database, List<String> sql, Map<Integer, String> declared)
+  /** Returns the tree of the next statement, or nothing if PostgreSQL rejects that. */
+  private Optional<String> tree(Connection database, Words statement, Map<Integer, String> declared)
       throws SQLException {
-    List<String> trees = new ArrayList<>();
     boolean hadNoTransaction = database.getAutoCommit();
     database.setAutoCommit(false);
     // The comment keeps the driver from reusing a statement that the server has already parsed.
     try (PreparedStatement prepared =
             database.prepareStatement(
-                "/* Twinbox reads this; nothing runs */ " + String.join("\n;", sql));
+                "/* Twinbox reads this; nothing runs */ " + statement.withTree());
         Statement settings = database.createStatement()) {
-      for (Map.Entry<Integer, String> type : declared.entrySet()) {
-        prepared.setNull(type.getKey() + 1, Types.OTHER, type.getValue());
+      for (int i = 0; i < statement.countParameters(); i++) {
+        prepared.setNull(i + 1, Types.OTHER, declared.get(parameters.size() + i));
       }
       Savepoint before = database.setSavepoint();
       try {
         settings.execute(PRINT_TREES);
-        hasAllTrees = parses(prepared);
+        return parses(prepared) ? Optional.of(printedTree(prepared)) : Optional.empty();
       } finally {
         database.rollback(before);
         database.releaseSavepoint(before);
       }
-      for (SQLWarning next = prepared.getWarnings(); next != null; next = next.getNextWarning()) {
-        if (next instanceof PSQLWarning log && "rewritten parse tree:".equals(log.getMessage())) {
-          trees.add(log.getServerErrorMessage().getDetail());
-        }
-      }
     } finally {
       database.setAutoCommit(hadNoTransaction);
     }
-    if (hasAllTrees && trees.size() != sql.size()) {
-      throw unreadable(
-          "PostgreSQL has sent %d trees instead of %d".formatted(trees.size(), sql.size()));
+  }
+
+  private static String printedTree(PreparedStatement parsed) throws SQLException {
+    for (SQLWarning next = parsed.getWarnings(); next != null; next = next.getNextWarning()) {
+      if (next instanceof PSQLWarning log && "rewritten parse tree:".equals(log.getMessage())) {
+        return log.getServerErrorMessage().getDetail();
+      }
     }
-    return trees;
+    throw unreadable("PostgreSQL has sent none");
   }
 
   private static boolean parses(PreparedStatement prepared) throws SQLException {

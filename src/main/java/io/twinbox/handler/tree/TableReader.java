@@ -75,6 +75,10 @@ final class TableReader {
   }
 
   private void readValues(Node node) {
+    if (node.has("opno") && node.has("args")) {
+      // Going from the inside out keeps the stack short for a long sum.
+      values.value(node);
+    }
     if (node.tag.equals("QUERY") && (node.parent == null || !node.is("commandType", SELECT))) {
       values.markResults(node);
     }

@@ -15,6 +15,7 @@ import java.util.function.Predicate;
  * @param isOrdered whether its value is one side of a comparison such as {@code <}
  * @param isExcluded whether it is the list of a NOT IN
  * @param isJoined whether its value is concatenated with {@code ||}
+ * @param isTrimmed whether its value loses spaces, as in {@code trim}
  * @param isScaled whether it goes into a multiplication or a division
  * @param isDivided whether it goes into a division
  * @param endsAsInteger whether it, or a calculation with it, is cast to an integer or stored as one
@@ -26,6 +27,7 @@ public record Uses(
     boolean isOrdered,
     boolean isExcluded,
     boolean isJoined,
+    boolean isTrimmed,
     boolean isScaled,
     boolean isDivided,
     boolean endsAsInteger,
@@ -37,10 +39,10 @@ public record Uses(
   /** The operators and functions whose result can contain their input as it is. */
   private static final Set<String> KEEP_TEXT =
       names(
-          "|| lower upper min max any_value first_value last_value lag lead unnest array_agg array_append array_prepend array_cat");
+          "|| btrim ltrim rtrim lower upper min max any_value first_value last_value lag lead unnest array_agg array_append array_prepend array_cat");
 
   private static final Set<String> KEEP_DECIMALS =
-      Sets.union(KEEP_TEXT, names("+ - @ abs sum btrim ltrim rtrim trim_scale"));
+      Sets.union(KEEP_TEXT, names("+ - @ abs sum trim_scale"));
 
   private static final Set<String> CALCULATE = Sets.union(KEEP_DECIMALS, names("* / % ^"));
 
@@ -57,6 +59,7 @@ public record Uses(
         asText.stream().flatMap(it -> it.users.stream()).anyMatch(it -> ORDERS.contains(it.name)),
         asText.stream().anyMatch(it -> it.users.stream().anyMatch(user -> user.excludes(it, true))),
         asText.stream().anyMatch(it -> it.name.equals("||")),
+        asText.stream().anyMatch(it -> it.name.endsWith("trim")),
         calculated.stream().anyMatch(it -> it.name.equals("*") || it.name.equals("/")),
         calculated.stream().anyMatch(it -> it.name.equals("/")),
         limits(calculated, _ -> true).stream().anyMatch(Limit::isInteger),

@@ -72,7 +72,8 @@ record Words(String sql, List<Word> words) {
   }
 
   private IntStream find(String word) {
-    return IntStream.range(0, words.size()).filter(i -> get(i).equals(word));
+    return IntStream.range(0, words.size())
+        .filter(i -> get(i).equals(word) && !get(i - 1).equals("."));
   }
 
   private boolean has(String word) {
@@ -165,7 +166,7 @@ record Words(String sql, List<Word> words) {
   }
 
   void addEffects(Effects effects, Catalog catalog) {
-    effects.isOpaque |= has("execute") || has("refresh");
+    effects.isOpaque |= has("execute") || (has("refresh") && has("view"));
     effects.excludesReaders |= Stream.of("lock", "truncate", "alter", "drop").anyMatch(this::has);
     effects.takesLock |=
         has("lock")
@@ -187,12 +188,18 @@ record Words(String sql, List<Word> words) {
 
   private Access access(Action action, Table table) {
     int where = find("where").findFirst().orElse(words.size());
-    Set<Integer> filters =
-        columns(table, IntStream.range(where, find("returning").findFirst().orElse(words.size())));
+    int end = find("returning").findFirst().orElse(words.size());
+    IntStream fixed =
+        IntStream.range(where, end)
+            .filter(i ->
+                get(i + 1).equals("=")
+                    && words.get(i).depth() == words.get(where).depth()
+                    && !has("or"));
+    Search search = new Search(columns(table, IntStream.range(where, end)), columns(table, fixed));
     return new Access(
         action,
         table,
-        action.writes() && !action.inserts() ? new Search(filters, Set.of()) : null,
+        action.writes() && !action.inserts() ? search : null,
         action == Action.UPDATE ? columns(table, assigned()) : Access.ANY_COLUMN);
   }
 
@@ -205,6 +212,7 @@ record Words(String sql, List<Word> words) {
   /** Returns the numbers of the table's columns that the words with these indexes may name. */
   private Set<Integer> columns(Table table, IntStream indexes) {
     return indexes
+        .filter(i -> !(get(i - 1).equals(".") && Set.of("new", "old").contains(get(i - 2))))
         .mapToObj(i -> table.columns().indexOf(unquoted(i)) + 1)
         .filter(number -> number > 0)
         .collect(toSet());
@@ -213,7 +221,8 @@ record Words(String sql, List<Word> words) {
   /** Returns what the statement does to the table whose name follows this word. */
   private List<Action> actions(int i) {
     String before = get(i - 1);
-    return switch (isName(i + 1) ? get(i) : "") {
+    // A name before an equals sign is a column or an option of RAISE.
+    return switch (isName(i + 1) && !get(i + 2).equals("=") ? get(i) : "") {
       case "into" ->
           switch (before) {
             case "insert" ->

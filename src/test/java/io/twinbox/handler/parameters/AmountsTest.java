@@ -86,6 +86,7 @@ class AmountsTest {
         "UPDATE t SET n = n + :#a - 2 * 3",
         "CALL take(amount => CAST(:#a AS numeric(12, 2)))",
         "CREATE TEMP TABLE line AS SELECT CAST(:#a AS cents)",
+        "CREATE TEMP TABLE line (id int); INSERT INTO line VALUES (1); UPDATE t SET n = n + :#a",
         "UPDATE t SET n = n + coalesce(:#a, 0)",
         "UPDATE t SET n = greatest(n - CAST(:#a AS numeric), 0)",
         "UPDATE t SET n = n + :#a::decimal",
@@ -134,6 +135,14 @@ class AmountsTest {
     load("", sql);
 
     assertThat(failure(new BigDecimal("0.004"))).isEqualTo("none");
+  }
+
+  @Test
+  void aLongSumIsFollowedToo() throws IOException {
+    load("", "UPDATE t SET n = :#a" + " + 1".repeat(600));
+
+    assertThat(failure("19.999")).contains("would be rounded");
+    assertThat(failure(null)).contains("is null");
   }
 
   @Test
@@ -209,7 +218,11 @@ class AmountsTest {
       })
   void aNullIsNotCalculatedWithUnlessItIsOptional(String sql) throws IOException {
     load("", sql);
-    assertThat(failure(null)).contains("is null", "coalesce(:#a, 0)", ":#${optional(${body[a]})}");
+    assertThat(failure(null))
+        .contains(
+            "is null",
+            sql.contains("||") ? "coalesce(:#a, '')" : "coalesce(:#a, 0)",
+            ":#${optional(${body[a]})}");
     assertThat(failure(1)).isEqualTo("none");
 
     load("", sql.replace(":#a", ":#${optional(${body[a]})}"));
@@ -258,6 +271,9 @@ class AmountsTest {
     assertThat(failure(Arrays.asList(null, 1))).contains("has a null element");
     assertThat(failure(List.of("1.99"))).isEqualTo("none");
 
+    load("", "UPDATE t SET n = n + a FROM unnest(CAST(:#a AS numeric[])) AS a WHERE a <> 0");
+    assertThat(failure(Arrays.asList(null, 1))).isEqualTo("none");
+
     load("", "UPDATE t SET n = n + (SELECT sum(a) FROM unnest(CAST(:#a AS numeric[])) AS a)");
     assertThat(failure(Arrays.asList(null, 1))).isEqualTo("none");
   }
@@ -277,7 +293,7 @@ class AmountsTest {
   @ValueSource(
       strings = {
         "SELECT 1 FROM t WHERE note = CAST(:#a AS varchar(8))",
-        "SELECT 1 FROM t WHERE note = upper(:#a)::char(8)",
+        "SELECT 1 FROM t WHERE note = upper(trim(:#a))::char(8)",
         "WITH p AS (SELECT :#a AS a) SELECT CAST(a AS code) FROM p"
       })
   void aTextThatACastWouldCutIsRejected(String sql) throws IOException {

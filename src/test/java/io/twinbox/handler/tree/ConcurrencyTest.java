@@ -72,7 +72,7 @@ class ConcurrencyTest {
     Catalog catalog = new Catalog(session);
     SqlModel model = new SqlModel(handler, Map.of(), catalog);
     assertThat(model.hasAllTrees()).as(handler).isEqualTo(!handler.contains("TEMP"));
-    concurrency.add("book.sql", model, catalog);
+    concurrency.add("book.sql", model, !handler.contains("allowNoRows"), catalog);
     return concurrency.choose().mode();
   }
 
@@ -97,13 +97,14 @@ class ConcurrencyTest {
   @ValueSource(
       strings = {
         "UPDATE funds SET balance = balance + ? WHERE id = ?; INSERT INTO entry (balance) VALUES (?)",
-        "UPDATE account SET balance = balance - 1 WHERE owner = ? AND balance > 0",
+        "UPDATE account SET balance = balance - 1 WHERE id = ? AND balance > 0 -- allowNoRows",
+        "UPDATE account SET is_open = false WHERE id = ? AND balance = 0; UPDATE account SET balance = 0 WHERE id = ?",
         "WITH account AS (SELECT 1 AS id) INSERT INTO audit SELECT digest('a', 'md5') FROM account, unnest(ARRAY[1])",
         "INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = account.balance + 1",
         "MERGE INTO account USING (SELECT 1 AS k) AS s ON id = k WHEN MATCHED THEN UPDATE SET balance = 1",
         "SELECT outbox_put('a', '{}', event_key => 'a'), outbox_cancel('a', 'b'), outbox_event_id('a', 'b', 'c')",
         "SELECT balance FROM account WHERE owner = ? FOR UPDATE; UPDATE account SET balance = ?",
-        "SELECT FROM account WHERE id = ? AND is_open FOR NO KEY UPDATE; UPDATE account SET is_open = false",
+        "SELECT FROM account WHERE id = ? AND is_open FOR NO KEY UPDATE; UPDATE account SET balance = 0",
         "SELECT price FROM funds JOIN \"order\" USING (id) FOR UPDATE OF funds; UPDATE account SET balance = 1",
         "INSERT INTO account VALUES (1) ON CONFLICT DO NOTHING; SELECT FROM account WHERE id = 1 FOR UPDATE",
         "SELECT pg_advisory_xact_lock(1); INSERT INTO audit SELECT price FROM \"order\"",
@@ -127,6 +128,10 @@ class ConcurrencyTest {
         "LOCK audit; SELECT balance FROM account; UPDATE account SET balance = 1",
         "UPDATE account SET is_open = false WHERE owner = 1 AND is_open; UPDATE account SET is_open = true WHERE id = 1",
         "DELETE FROM account WHERE owner = 1; INSERT INTO account VALUES (1, 1) ON CONFLICT DO NOTHING",
+        "UPDATE account SET owner = 2 WHERE owner = 1",
+        "SELECT FROM account WHERE id = 1 AND balance > 0 FOR UPDATE; UPDATE account SET balance = 1 WHERE id = 1",
+        "UPDATE account SET owner = 1 WHERE id = 1 AND balance > 0; UPDATE account SET balance = 1 WHERE id = 1 -- allowNoRows",
+        "UPDATE account SET owner = 1 WHERE id = 1; INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = 1 -- allowNoRows",
         "INSERT INTO room VALUES (1); INSERT INTO audit VALUES (1)"
       })
   void anyOtherHandlerRunsOneMessageAtATime(String handler) throws SQLException {
@@ -151,6 +156,7 @@ class ConcurrencyTest {
           READ_COMMITTED | INSERT INTO audit VALUES (concat(extract(year FROM now()), 'FROM audit')) /* FROM audit */
           READ_COMMITTED | UPDATE account SET balance = balance + 1; DELETE FROM audit; RAISE NOTICE USING HINT = 'a'
           READ_COMMITTED | INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = 1, owner = 2
+          READ_COMMITTED | INSERT INTO account VALUES (n) ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = n
           READ_COMMITTED | INSERT INTO audit SELECT price FROM "order"
           """)
   void aFunctionIsJudgedByItsWordsHoweverItIsReached(Mode mode, String body) throws SQLException {
