@@ -75,6 +75,7 @@ final class TreeReader {
     return new Value(kind, inputs.stream().map(this::value).toList());
   }
 
+  /** Version 14 omits the EXPR of some tags. */
   private Value translate(Node node) {
     return switch (node.tag) {
       case "QUERY" -> rows(node);
@@ -98,23 +99,25 @@ final class TreeReader {
       case "SCALARARRAYOPEXPR" -> anyOrAll(node);
       case "AGGREF" -> function(Kind.AGGREGATE, node, "aggfnoid");
       case "WINDOWFUNC" -> function(Kind.AGGREGATE, node, "winfnoid");
-      case "CASEEXPR" -> choice(node);
-      case "COALESCEEXPR", "MINMAXEXPR" ->
+      case "CASEEXPR", "CASE" -> choice(node);
+      case "COALESCEEXPR", "COALESCE", "MINMAXEXPR", "MINMAX" ->
           of(
-              node.tag.equals("COALESCEEXPR") ? Kind.COALESCE : Kind.EXTREME,
+              node.tag.startsWith("COALESCE") ? Kind.COALESCE : Kind.EXTREME,
               node.nodes("args").stream().filter(it -> !it.is("constisnull", true)).toList());
       case "NULLIFEXPR" -> value(node.node("args"));
       case "NULLTEST" -> negated(node.is("nulltesttype", 1), of(IS_NULL, node.nodes("arg")));
       case "BOOLEXPR" ->
           of(node.is("boolop", "and") ? AND : node.is("boolop", "or") ? OR : NOT, node.children());
-      case "ARRAYEXPR" -> of(Kind.ARRAY, node.children());
+      case "ARRAYEXPR", "ARRAY" -> of(Kind.ARRAY, node.children());
       case "SUBLINK" -> subquery(node);
       case "BOOLEANTEST",
           "DISTINCTEXPR",
           "JSONCONSTRUCTOREXPR",
           "JSONEXPR",
           "ROWCOMPAREEXPR",
+          "ROWCOMPARE",
           "ROWEXPR",
+          "ROW",
           "SUBSCRIPTINGREF",
           "XMLEXPR" ->
           of(Kind.FUNCTION, node.children());
