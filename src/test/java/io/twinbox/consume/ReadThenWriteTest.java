@@ -1,5 +1,6 @@
 package io.twinbox.consume;
 
+import java.util.EnumSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.PubsubMessage;
@@ -43,7 +44,7 @@ public class ReadThenWriteTest extends TwinboxTest {
           .formatted(Books.class.getName());
 
   /** Each handler adds an amount to an account, unless that would overdraw it. */
-  private enum Handler {
+  enum Handler {
     NO_LOCK(reading("")),
     FOR_UPDATE(reading("FOR UPDATE")),
     FOR_KEY_SHARE(reading("FOR KEY SHARE")),
@@ -137,7 +138,8 @@ public class ReadThenWriteTest extends TwinboxTest {
       throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     // A process does not have the bean's class.
-    handle(Handler.values()[random.nextInt(Handler.BEAN.ordinal())]);
+    List<Handler> handlers = List.copyOf(EnumSet.complementOf(EnumSet.of(Handler.BEAN)));
+ handle(handlers.get(random.nextInt(handlers.size())));
     try (TwinboxProcess one = pod("1");
         TwinboxProcess other = pod("20")) {
       one.ready();

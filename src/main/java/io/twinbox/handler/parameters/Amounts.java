@@ -40,10 +40,11 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
       if (statement.all().get(i).list()
           && values.get(i) instanceof List<?> list
           && list.isEmpty()) {
-        throw rejected(
-            i,
-            "is an empty list, and PostgreSQL does not accept IN (). Write %s (%%s)"
-                .formatted(types.uses(i).isExcluded() ? "<> ALL" : "= ANY"));
+        throw new IllegalArgumentException(
+            "The list %1$s is empty, and PostgreSQL does not accept IN (). Write %2$s (:#%1$s)"
+                .formatted(
+                    statement.all().get(i).name(),
+                    types.uses(i).isExcluded() ? "<> ALL" : "= ANY"));
       }
       for (Limit cut : types.uses(i).cuts()) {
         if (longest(values.get(i), types.uses(i).isTrimmed()) > cut.length()) {
