@@ -1,6 +1,5 @@
 package io.twinbox.consume;
 
-import java.util.EnumSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.PubsubMessage;
@@ -12,6 +11,7 @@ import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -139,7 +139,7 @@ public class ReadThenWriteTest extends TwinboxTest {
     SplittableRandom random = new SplittableRandom(seed);
     // A process does not have the bean's class.
     List<Handler> handlers = List.copyOf(EnumSet.complementOf(EnumSet.of(Handler.BEAN)));
- handle(handlers.get(random.nextInt(handlers.size())));
+    handle(handlers.get(random.nextInt(handlers.size())));
     try (TwinboxProcess one = pod("1");
         TwinboxProcess other = pod("20")) {
       one.ready();

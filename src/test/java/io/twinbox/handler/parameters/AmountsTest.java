@@ -128,7 +128,7 @@ class AmountsTest {
         "WITH u AS (UPDATE t SET n = 1 RETURNING id) INSERT INTO wide SELECT id, :#a FROM u",
         "WITH p AS (SELECT CAST(:#a AS numeric) AS a), c AS (SELECT a * 1000 AS a FROM p) UPDATE t SET big = a FROM c",
         "WITH p AS (SELECT CAST(:#a AS numeric) AS a), c AS (SELECT round(a, 2) AS a FROM p) UPDATE t SET n = a FROM c",
-        "WITH v AS (SELECT :#a AS n) UPDATE t SET n = t.n + 1 FROM v WHERE t.n > v.n",
+        "WITH v AS (SELECT CAST(:#a AS numeric) AS n) UPDATE t SET n = n + 1 WHERE n > (SELECT v.n FROM v)",
         "SELECT n + :#a FROM t"
       })
   void aValueThatIsKeptOrRoundedOnPurposeIsAccepted(String sql) throws IOException {
