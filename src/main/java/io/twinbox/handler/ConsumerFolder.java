@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
+import org.apache.camel.component.sql.SqlConstants;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.ToDefinition;
@@ -124,6 +125,11 @@ public final class ConsumerFolder {
                 .filter(statement -> JavaSteps.namesBean(statement.placeholders().sql()))
                 .map(Statement::place))
         .forEach(place -> handler.addUnknown(place + " runs Java code, which may read any table"));
+    if (Steps.of(parts.get(RouteFile.HANDLE).routes()).stream()
+        .flatMap(step -> Steps.headers(step).stream())
+        .anyMatch(set -> SqlConstants.SQL_QUERY.equalsIgnoreCase(set.getName()))) {
+      handler.addUnknown("the header CamelSqlQuery replaces a statement");
+    }
     return RunMode.of(handler, settings);
   }
 

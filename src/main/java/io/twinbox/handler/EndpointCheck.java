@@ -9,6 +9,7 @@ import io.twinbox.handler.parameters.JdbcValues;
 import io.twinbox.handler.parameters.SqlParameterBinder;
 import io.twinbox.handler.request.StepResults;
 import io.twinbox.handler.template.Texts;
+import io.twinbox.handler.tree.RowCounts;
 import io.twinbox.handler.tree.TableVersions;
 import java.sql.Connection;
 import java.util.List;
@@ -280,6 +281,11 @@ record EndpointCheck(
     findings.addAll(statement.checkValues());
     findings.addAll(statement.check(database));
     findings.addAll(statement.quotedSettings(camel));
+    if (database == null) {
+      findings.addAll(
+          RequiredRows.tooManyWrites(
+              statement, RowCounts.countUpdates(statement.placeholders().sql())));
+    }
     statements.add(statement);
     // Make the endpoint run exactly the SQL text that was just checked.
     sql.setQuery(statement.placeholders().sql());

@@ -51,8 +51,12 @@ final class RequiredRows {
                           write.name(), statement.inline() ? "/* on purpose */" : "-- on purpose")))
           .toList();
     }
-    return statement.noRows() == NoRows.ALLOWED
-            && (searches > 0 ? searches : counts.checks.size()) > 1
+    return tooManyWrites(statement, searches > 0 ? searches : counts.checks.size());
+  }
+
+  /** Refuses the option allowNoRows if it would cover more than one write. */
+  static List<Finding> tooManyWrites(Statement statement, long writes) {
+    return statement.noRows() == NoRows.ALLOWED && writes > 1
         ? List.of(
             statement.at(
                 0,

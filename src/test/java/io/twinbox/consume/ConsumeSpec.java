@@ -141,6 +141,8 @@ abstract class ConsumeSpec extends TwinboxTest {
               "twinbox.consume.max-attempts=3",
               "twinbox.consume.concurrency=4",
               "twinbox.consume.lock-timeout=1s",
+              // The handler has Java code, and would otherwise run one message at a time.
+              "spring.datasource.hikari.transaction-isolation=TRANSACTION_READ_COMMITTED",
               // The function `handle` swallows errors on purpose, which that check would refuse.
               "twinbox.consume.check-statements=false"));
 

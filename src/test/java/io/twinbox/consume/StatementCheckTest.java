@@ -49,6 +49,21 @@ class StatementCheckTest extends TwinboxTest {
     assertThat(probe(pod, "readiness")).as("checks only until its first success").isEqualTo(200);
   }
 
+  @Test
+  void aConsumerWaitsIfAWriteCannotBeCheckedEvenIfItsOtherChecksAreOff(CapturedOutput log)
+      throws Exception {
+    createTopicAndSubscription();
+    topicFile("post.sql", "WITH debit AS (UPDATE effect SET what = 'a') SELECT 1");
+
+    StatementCheck check =
+        start("consume", "twinbox.consume.check-statements=false").getBean(StatementCheck.class);
+
+    assertThat(check.passes()).isFalse();
+    assertThat(log)
+        .contains("takes no messages", "`debit` in WITH")
+        .doesNotContain("check-statements=false");
+  }
+
   private static int probe(ConfigurableApplicationContext pod, String name) throws Exception {
     String port = pod.getEnvironment().getProperty("local.server.port");
     URI probe = URI.create("http://127.0.0.1:%s/actuator/health/%s".formatted(port, name));

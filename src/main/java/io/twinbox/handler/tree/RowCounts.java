@@ -59,6 +59,13 @@ public final class RowCounts {
     return Words.statements(sql).stream().anyMatch(Words::mayChangeRows);
   }
 
+  /** Counts the statements that are an UPDATE or a MERGE, which needs no database. */
+  public static long countUpdates(String sql) {
+    return Words.statements(sql).stream()
+        .filter(it -> Set.of("UPDATE", "MERGE").contains(it.query("").command()))
+        .count();
+  }
+
   /** A comment belongs to the query on whose lines it stands, or else to the next one. */
   private static WithQuery ownerOf(int comment, List<WithQuery> queries, SqlText sql) {
     WithQuery next = null;

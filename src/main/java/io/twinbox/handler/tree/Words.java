@@ -149,7 +149,7 @@ record Words(String sql, List<Word> words) {
     return new Analysis(Map.of(), query(""), withQueries, effects);
   }
 
-  private Query query(String name) {
+  Query query(String name) {
     List<String> outer = outermost().stream().map(Word::text).toList();
     String command =
         outer.stream()

@@ -211,6 +211,7 @@ class ConcurrencyTest {
           to: 'sql:TABLE account'                          | READ_COMMITTED | at READ COMMITTED, because spring.datasource
           bean: {beanType: java.lang.Object, method: wait} |                | one message at a time, because handle.camel.yaml runs Java
           bean: {beanType: java.lang.Object, method: wait} | SERIALIZABLE   | concurrently at SERIALIZABLE
+          setHeader: {name: CamelSqlQuery, constant: a}    |                | one message at a time, because the header
           to: 'class:java.lang.Object?method=hashCode'     |                | transaction-isolation=TRANSACTION_SERIALIZABLE
           setBody: {simple: '${bean:dataSource.unwrap}'} |                | one message at a time
           """)
