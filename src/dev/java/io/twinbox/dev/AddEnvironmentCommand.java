@@ -1,6 +1,6 @@
 package io.twinbox.dev;
 
-import io.twinbox.command.check.Kustomization;
+import io.twinbox.check.Kustomization;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;

@@ -1,9 +1,9 @@
 package io.twinbox.dev;
 
-import io.twinbox.command.check.FolderCheck;
-import io.twinbox.command.check.RouteCopyCheck;
+import io.twinbox.check.FolderCheck;
+import io.twinbox.check.RouteCopyCheck;
 import io.twinbox.files.Folders;
-import io.twinbox.handler.EditableRoute;
+import io.twinbox.route.EditableRoute;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

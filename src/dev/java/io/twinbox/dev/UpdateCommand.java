@@ -1,6 +1,6 @@
 package io.twinbox.dev;
 
-import io.twinbox.command.check.Kustomization;
+import io.twinbox.check.Kustomization;
 import io.twinbox.dev.deploy.Environment;
 import io.twinbox.dev.deploy.SharedFiles;
 import io.twinbox.files.Folders;

@@ -1,7 +1,7 @@
 package io.twinbox.local;
 
-import io.twinbox.command.check.ProjectCheck;
-import io.twinbox.command.check.StartCheck;
+import io.twinbox.check.ProjectCheck;
+import io.twinbox.check.StartCheck;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;

@@ -1,11 +1,11 @@
 package io.twinbox.command;
 
-import io.twinbox.command.check.ConnectionsCheck;
-import io.twinbox.command.check.DeployedSchedule;
-import io.twinbox.command.check.FolderCheck;
-import io.twinbox.command.check.ProjectCheck;
-import io.twinbox.command.check.RemovedFolders;
-import io.twinbox.command.check.UndocumentedFunctions;
+import io.twinbox.check.ConnectionsCheck;
+import io.twinbox.check.DeployedSchedule;
+import io.twinbox.check.FolderCheck;
+import io.twinbox.check.ProjectCheck;
+import io.twinbox.check.RemovedFolders;
+import io.twinbox.check.UndocumentedFunctions;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.DevServer;
 import io.twinbox.command.cli.FolderArguments;

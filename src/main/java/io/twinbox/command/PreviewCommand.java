@@ -1,7 +1,7 @@
 package io.twinbox.command;
 
-import io.twinbox.command.check.BindingCheck;
-import io.twinbox.command.check.DeployedVariables;
+import io.twinbox.check.BindingCheck;
+import io.twinbox.check.DeployedVariables;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.Heartbeat;
 import io.twinbox.command.cli.LocalRunSettings;

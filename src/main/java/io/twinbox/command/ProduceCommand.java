@@ -1,6 +1,6 @@
 package io.twinbox.command;
 
-import io.twinbox.command.check.DeployedVariables;
+import io.twinbox.check.DeployedVariables;
 import io.twinbox.command.cli.LocalRunSettings;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;

@@ -1,7 +1,7 @@
 package io.twinbox.command;
 
-import io.twinbox.command.check.ProjectCheck;
-import io.twinbox.command.check.StartCheck;
+import io.twinbox.check.ProjectCheck;
+import io.twinbox.check.StartCheck;
 import io.twinbox.command.cli.Input;
 import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.config.TopicSettings;

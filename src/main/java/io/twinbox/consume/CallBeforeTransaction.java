@@ -1,9 +1,9 @@
 package io.twinbox.consume;
 
+import io.twinbox.call.IdempotentCaller;
+import io.twinbox.call.MessageInfo;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.RestoreCheck;
-import io.twinbox.handler.call.IdempotentCaller;
-import io.twinbox.handler.call.MessageInfo;
 import io.twinbox.pubsub.Messages;
 import java.util.concurrent.Semaphore;
 import org.apache.camel.Exchange;

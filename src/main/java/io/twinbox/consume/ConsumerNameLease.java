@@ -1,12 +1,12 @@
 package io.twinbox.consume;
 
+import io.twinbox.call.IdempotentCaller;
+import io.twinbox.call.IdempotentCaller.Description;
+import io.twinbox.call.SettingsVersion;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.SqlState;
-import io.twinbox.handler.call.IdempotentCaller;
-import io.twinbox.handler.call.IdempotentCaller.Description;
-import io.twinbox.handler.call.SettingsVersion;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import java.util.List;
 import org.apache.camel.CamelContext;

@@ -2,13 +2,13 @@ package io.twinbox.consume;
 
 import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.Hold;
 import io.twinbox.database.Pause;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
-import io.twinbox.handler.call.IdempotentCaller;
 import java.sql.Types;
 import java.time.Instant;
 import java.util.List;

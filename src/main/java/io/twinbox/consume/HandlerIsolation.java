@@ -2,11 +2,11 @@ package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.GuardedTransactionManager;
-import io.twinbox.handler.ConsumerFolder;
-import io.twinbox.handler.HandlerSql;
-import io.twinbox.handler.RunMode;
-import io.twinbox.handler.tree.Concurrency.Mode;
-import io.twinbox.handler.tree.TableVersions;
+import io.twinbox.route.ConsumerFolder;
+import io.twinbox.route.HandlerSql;
+import io.twinbox.route.RunMode;
+import io.twinbox.route.sql.tree.Concurrency.Mode;
+import io.twinbox.route.sql.tree.TableVersions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

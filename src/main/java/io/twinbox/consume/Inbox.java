@@ -1,12 +1,12 @@
 package io.twinbox.consume;
 
+import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.FirstQuery;
 import io.twinbox.database.RestoreCheck;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
-import io.twinbox.handler.call.IdempotentCaller;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,12 +1,12 @@
 package io.twinbox.consume;
 
 import com.google.protobuf.ByteString;
+import io.twinbox.call.request.HeapEstimate;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
-import io.twinbox.handler.camel.WatchedStep;
-import io.twinbox.handler.request.HeapEstimate;
+import io.twinbox.route.camel.WatchedStep;
 import java.util.Optional;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;

@@ -3,9 +3,9 @@ package io.twinbox.consume;
 import static com.google.common.collect.Iterators.filter;
 
 import com.google.common.primitives.Longs;
+import io.twinbox.call.CallThrottle;
+import io.twinbox.call.CallThrottle.Permit;
 import io.twinbox.database.Pause;
-import io.twinbox.handler.call.CallThrottle;
-import io.twinbox.handler.call.CallThrottle.Permit;
 import io.twinbox.pubsub.Messages;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.twinbox.consume;
 
-import io.twinbox.handler.camel.WatchedStep;
-import io.twinbox.handler.camel.WatchedStep.Watcher;
+import io.twinbox.route.camel.WatchedStep;
+import io.twinbox.route.camel.WatchedStep.Watcher;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
 import org.springframework.transaction.support.TransactionSynchronization;

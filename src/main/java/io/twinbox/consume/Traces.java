@@ -15,7 +15,7 @@ import io.opentelemetry.context.propagation.TextMapPropagator;
 import io.twinbox.config.TracesSwitch;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
-import io.twinbox.handler.camel.WatchedStep;
+import io.twinbox.route.camel.WatchedStep;
 import java.util.Map;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;

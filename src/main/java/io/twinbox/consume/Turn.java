@@ -2,8 +2,8 @@ package io.twinbox.consume;
 
 import io.twinbox.database.GuardedTransactionManager;
 import io.twinbox.database.SqlResources;
-import io.twinbox.handler.RunMode;
-import io.twinbox.handler.tree.Concurrency.Mode;
+import io.twinbox.route.RunMode;
+import io.twinbox.route.sql.tree.Concurrency.Mode;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,10 +1,10 @@
 package io.twinbox.consume;
 
+import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.consume.MessageScheduler.Assignment;
 import io.twinbox.database.Pause;
 import io.twinbox.errors.LogAndRetry;
-import io.twinbox.handler.call.IdempotentCaller;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;

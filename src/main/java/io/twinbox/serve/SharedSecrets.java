@@ -1,11 +1,11 @@
 package io.twinbox.serve;
 
+import io.twinbox.call.CallSettings;
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
-import io.twinbox.handler.call.CallSettings;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package io.twinbox.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.command.check.BindingCheck;
+import io.twinbox.check.BindingCheck;
 import io.twinbox.errors.Finding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,8 +5,8 @@ import static org.mockito.Mockito.withSettings;
 import static org.springframework.test.util.ReflectionTestUtils.setField;
 
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.handler.call.CallThrottle;
-import io.twinbox.handler.call.CallThrottle.Permit;
+import io.twinbox.call.CallThrottle;
+import io.twinbox.call.CallThrottle.Permit;
 import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import com.sun.management.ThreadMXBean;
-import io.twinbox.command.check.BindingCheck;
+import io.twinbox.check.BindingCheck;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.testing.TwinboxTest;
 import java.lang.management.ManagementFactory;

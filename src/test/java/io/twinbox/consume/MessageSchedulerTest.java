@@ -8,9 +8,9 @@ import static org.mockito.Mockito.when;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.call.CallThrottle;
 import io.twinbox.consume.MessageScheduler.Assignment;
 import io.twinbox.database.Pause;
-import io.twinbox.handler.call.CallThrottle;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.twinbox.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.handler.tree.Concurrency.Mode;
 import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.route.sql.tree.Concurrency.Mode;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;

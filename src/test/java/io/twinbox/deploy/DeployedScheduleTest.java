@@ -3,7 +3,7 @@ package io.twinbox.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.twinbox.command.check.DeployedSchedule;
+import io.twinbox.check.DeployedSchedule;
 import io.twinbox.config.Schedule;
 import io.twinbox.dev.deploy.Deployment;
 import io.twinbox.dev.deploy.Templates;

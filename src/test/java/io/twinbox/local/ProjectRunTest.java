@@ -4,7 +4,7 @@ import static io.twinbox.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
-import io.twinbox.handler.EditableRoute;
+import io.twinbox.route.EditableRoute;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

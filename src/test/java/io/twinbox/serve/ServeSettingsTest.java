@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
+import io.twinbox.check.ConnectionsCheck;
 import io.twinbox.command.Commands;
-import io.twinbox.command.check.ConnectionsCheck;
 import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.twinbox.testing;
 
-import io.twinbox.command.check.FolderCheck;
+import io.twinbox.check.FolderCheck;
 import io.twinbox.errors.Finding;
 import java.nio.file.Path;
 import java.sql.SQLException;

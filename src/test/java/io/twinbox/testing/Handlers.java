@@ -1,8 +1,8 @@
 package io.twinbox.testing;
 
 import io.twinbox.errors.Finding;
-import io.twinbox.handler.ConsumerFolder;
-import io.twinbox.handler.TopicCamel;
+import io.twinbox.route.ConsumerFolder;
+import io.twinbox.route.TopicCamel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -40,8 +40,10 @@ public final class Releases {
 
   /** Returns whether the last release and this version may repeat each other's open calls. */
   public static boolean buildsTheSameRequests() throws IOException {
-    Path file = Path.of("src/main/java/io/twinbox/handler/call/RouteVersion.java");
-    return Files.readAllLines(Path.of("target/released", LAST_RELEASE).resolve(file))
+    Path file = Path.of("src/main/java/io/twinbox/call/RouteVersion.java");
+    return Files.readAllLines(
+            Path.of("target/released", LAST_RELEASE, "src/main/java/io/twinbox")
+                .resolve(Path.of("handler", "call", "RouteVersion.java")))
         .containsAll(
             Files.readAllLines(file).stream()
                 .filter(it -> it.contains("int REQUEST_RULES"))

@@ -1,7 +1,7 @@
 package io.twinbox.dev.deploy;
 
-import io.twinbox.command.check.DeployedVariables;
-import io.twinbox.command.check.Kustomization;
+import io.twinbox.check.DeployedVariables;
+import io.twinbox.check.Kustomization;
 import io.twinbox.config.QueryText;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;

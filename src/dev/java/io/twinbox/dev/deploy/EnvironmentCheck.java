@@ -2,7 +2,7 @@ package io.twinbox.dev.deploy;
 
 import static io.twinbox.dev.deploy.Environment.withoutComments;
 
-import io.twinbox.command.check.Kustomization;
+import io.twinbox.check.Kustomization;
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;

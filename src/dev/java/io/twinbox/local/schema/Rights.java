@@ -6,9 +6,9 @@ import static java.util.stream.Collectors.mapping;
 
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
-import io.twinbox.handler.Statement;
 import io.twinbox.local.schema.PsqlScript.Step;
 import io.twinbox.local.schema.PsqlScript.UnsupportedException;
+import io.twinbox.route.Statement;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -4,7 +4,7 @@ import io.twinbox.command.test.Tables;
 import io.twinbox.command.test.TestDatabase;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
-import io.twinbox.handler.Statement;
+import io.twinbox.route.Statement;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;

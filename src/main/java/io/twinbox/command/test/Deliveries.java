@@ -1,9 +1,9 @@
 package io.twinbox.command.test;
 
 import com.google.common.collect.Maps;
+import io.twinbox.call.request.BodyEncoder;
 import io.twinbox.command.test.TestedCall.Request;
 import io.twinbox.command.test.TestedCall.Response;
-import io.twinbox.handler.request.BodyEncoder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

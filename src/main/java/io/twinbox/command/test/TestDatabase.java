@@ -1,6 +1,6 @@
 package io.twinbox.command.test;
 
-import io.twinbox.handler.Statement;
+import io.twinbox.route.Statement;
 import java.sql.Connection;
 import java.util.List;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
 package io.twinbox.command.test;
 
-import io.twinbox.command.check.FolderCheck;
+import io.twinbox.check.FolderCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;

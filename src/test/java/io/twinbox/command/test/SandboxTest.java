@@ -3,7 +3,7 @@ package io.twinbox.command.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.twinbox.command.check.FolderCheck;
+import io.twinbox.check.FolderCheck;
 import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;

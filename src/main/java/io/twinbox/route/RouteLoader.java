@@ -1,0 +1,142 @@
+package io.twinbox.route;
+
+import io.twinbox.config.Secrets;
+import io.twinbox.config.TwinboxProperties;
+import io.twinbox.database.SqlResources;
+import io.twinbox.errors.StartupException;
+import io.twinbox.route.camel.RouteSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.apache.camel.CamelContext;
+import org.apache.camel.TypeConverter;
+import org.apache.camel.spring.boot.CamelContextConfiguration;
+import org.apache.camel.support.SimpleTypeConverter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.core.env.Environment;
+import org.springframework.stereotype.Component;
+
+/** Loads the routes of this process's route sets, and the topic's handler. */
+@Component
+public class RouteLoader implements CamelContextConfiguration {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RouteLoader.class);
+
+  private final DataSource dataSource;
+  private final TwinboxProperties properties;
+  private final Environment settings;
+  private final ApplicationEventPublisher events;
+  private boolean runsOriginalApply;
+
+  RouteLoader(
+      DataSource dataSource,
+      TwinboxProperties properties,
+      Environment settings,
+      ApplicationEventPublisher events) {
+    this.settings = settings;
+    this.events = events;
+    this.dataSource = dataSource;
+    this.properties = properties;
+  }
+
+  @Override
+  public void beforeApplicationStart(CamelContext camel) {
+    TopicCamel.setUp(camel, settings);
+    boolean consumes = properties.routes().contains("consume");
+    if (consumes) {
+      TopicCamel.setUpForConsumer(camel, settings, dataSource);
+    } else if (!EditableRoute.copiedInto(properties.topicDir()).isEmpty()) {
+      TopicCamel.setUpForOwnSteps(camel, settings);
+    }
+    for (String set : properties.routes()) {
+      for (String file : files(set, "*")) {
+        EditableRoute.named(file.replace(".camel.yaml", ""))
+            .ifPresentOrElse(route -> loadEditable(camel, route), () -> load(camel, set, file));
+      }
+    }
+    for (Class<?> body : List.of(byte[].class, String.class, ArrayList.class)) {
+      skipMapConversion(camel, body);
+    }
+    if (consumes) {
+
+      loadConsumer(camel);
+    }
+  }
+
+  /** The routes that were loaded before keep running if the folder has a mistake. */
+  void loadConsumer(CamelContext camel) {
+    ConsumerFolder folder = new ConsumerFolder(camel, properties.topicDir());
+    folder.requireSettings(Secrets.of(camel).asEnvironment());
+    folder.guard(dataSource, null).forEach(warning -> LOG.warn("{}", warning));
+    events.publishEvent(folder);
+    folder.start();
+    if (folder.apply != null || !runsOriginalApply) {
+      folder.loadApply();
+      logEdit(EditableRoute.APPLY, folder.apply);
+    }
+    runsOriginalApply = folder.apply == null;
+  }
+
+  private void loadEditable(CamelContext camel, EditableRoute route) {
+    // The route apply is loaded and reloaded with the handler.
+    if (route == EditableRoute.APPLY) {
+      return;
+    }
+    RouteCopy copy = null;
+    if (route.hasCopyIn(properties.topicDir())) {
+      copy = new RouteCopy(camel, route, properties.topicDir());
+      copy.guard(dataSource, null).forEach(warning -> LOG.warn("{}", warning));
+    }
+    route.load(camel, copy);
+    logEdit(route, copy);
+  }
+
+  private static void logEdit(EditableRoute route, RouteCopy copy) {
+    if (copy != null) {
+      EditableRoute.log.info("The built-in route {} is edited in {}.", route.id, copy.file.path());
+    }
+  }
+
+  @Override
+  public void afterApplicationStart(CamelContext camel) {
+    // The routes run.
+  }
+
+  /**
+   * For each parameter of a statement, Camel tries to make a map of the body, and searches all
+   * converters for a way each time. There is none.
+   */
+  private static void skipMapConversion(CamelContext camel, Class<?> body) {
+    camel
+        .getTypeConverterRegistry()
+        .addTypeConverter(
+            Map.class,
+            body,
+            new SimpleTypeConverter(false, (type, exchange, value) -> TypeConverter.MISS_VALUE));
+  }
+
+  /** Whether Twinbox has a route of this id, which a handler's route would replace. */
+  static boolean isOwn(String routeId) {
+    return !files("*", routeId).isEmpty();
+  }
+
+  private static List<String> files(String set, String routeId) {
+    return SqlResources.names("classpath*:routes/%s/%s.camel.yaml".formatted(set, routeId));
+  }
+
+  static RouteSource source(String set, String file) {
+    String path = "routes/%s/%s".formatted(set, file);
+    return new RouteSource("classpath", path, SqlResources.read(path));
+  }
+
+  private static void load(CamelContext camel, String set, String file) {
+    try {
+      camel.addRoutes(ParsedFile.builder(camel, source(set, file)));
+    } catch (Exception e) {
+      throw new StartupException(CamelErrors.findings(file, e));
+    }
+  }
+}

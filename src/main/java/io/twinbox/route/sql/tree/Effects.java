@@ -1,0 +1,95 @@
+package io.twinbox.route.sql.tree;
+
+import io.twinbox.route.sql.tree.Catalog.Routine;
+import io.twinbox.route.sql.tree.Catalog.Table;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** What a statement or a function reads, writes, locks and calls. */
+final class Effects {
+
+  enum Action {
+    READ(0),
+    /** A read by a row security policy or a rule, which the statement's author may not know of. */
+    IMPLIED_READ(0),
+    /** A read that keeps others from changing or locking its rows. */
+    LOCK(0),
+    INSERT(4),
+    INSERT_OR_SKIP(4),
+    INSERT_OR_UPDATE(4 | 16),
+    UPDATE(16),
+    DELETE(8);
+
+    /** The events on which triggers fire, as the bits of pg_trigger.tgtype. */
+    final int events;
+
+    Action(int events) {
+      this.events = events;
+    }
+
+    boolean reads() {
+      return this == READ || this == IMPLIED_READ;
+    }
+
+    boolean inserts() {
+      return (events & INSERT.events) != 0;
+    }
+
+    boolean writes() {
+      return events != 0;
+    }
+  }
+
+  /**
+   * How a statement finds the rows that it locks, updates or deletes.
+   *
+   * @param filters the numbers of the columns on which that depends
+   * @param fixed those of them that have to equal a given value
+   */
+  record Search(Set<Integer> filters, Set<Integer> fixed) {}
+
+  /**
+   * One use of a table.
+   *
+   * @param search null unless the statement searches for rows to lock, update or delete
+   * @param updated the numbers of the columns that it updates, or {@link #ANY_COLUMN}
+   */
+  record Access(Action action, Table table, Search search, Set<Integer> updated) {
+
+    static final Set<Integer> ANY_COLUMN = Set.of(0);
+
+    boolean searchesByKey() {
+      return table.uniqueKeys().stream().anyMatch(search.fixed()::containsAll);
+    }
+
+    boolean updatesAnyOf(Set<Integer> columns) {
+      return (action == Action.UPDATE || action == Action.INSERT_OR_UPDATE)
+          && (updated.equals(ANY_COLUMN)
+              ? !columns.isEmpty()
+              : !Collections.disjoint(updated, columns));
+    }
+  }
+
+  final List<Access> accesses = new ArrayList<>();
+  final Set<Routine> calls = new LinkedHashSet<>();
+
+  /** Whether it asks for a lock, in contrast to the locks that every write takes. */
+  boolean takesLock;
+
+  /** Whether it may lock a whole table against readers, as TRUNCATE does. */
+  boolean excludesReaders;
+
+  /** Whether it runs code that cannot be read in advance, such as a string that it has built. */
+  boolean isOpaque;
+
+  void call(Routine routine) {
+    if (routine.isBuiltIn()) {
+      takesLock |= routine.name().contains("advisory") && !routine.name().contains("unlock");
+    } else {
+      calls.add(routine);
+    }
+  }
+}

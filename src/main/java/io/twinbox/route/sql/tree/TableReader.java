@@ -1,0 +1,194 @@
+package io.twinbox.route.sql.tree;
+
+import static io.twinbox.route.sql.tree.TreeReader.CONFLICT_UPDATES;
+import static io.twinbox.route.sql.tree.TreeReader.DELETE;
+import static io.twinbox.route.sql.tree.TreeReader.INSERT;
+import static io.twinbox.route.sql.tree.TreeReader.MERGE;
+import static io.twinbox.route.sql.tree.TreeReader.SELECT;
+import static io.twinbox.route.sql.tree.TreeReader.UPDATE;
+import static java.util.stream.Collectors.toSet;
+
+import io.twinbox.route.sql.tree.Analysis.Query;
+import io.twinbox.route.sql.tree.Catalog.Name;
+import io.twinbox.route.sql.tree.Effects.Access;
+import io.twinbox.route.sql.tree.Effects.Action;
+import io.twinbox.route.sql.tree.Effects.Search;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds out from PostgreSQL's tree what a statement reads, writes, locks and calls. */
+final class TableReader {
+
+  private static final Map<Integer, String> COMMANDS =
+      Map.of(
+          SELECT, "SELECT", UPDATE, "UPDATE", INSERT, "INSERT", DELETE, "DELETE", MERGE, "MERGE");
+
+  private static final int FOR_NO_KEY_UPDATE = 3;
+  private static final int SKIP_LOCKED = 1;
+
+  private final Catalog catalog;
+  private final TreeReader values;
+  private final Effects effects = new Effects();
+
+  /** The values on which it depends whether the statement selects a row. */
+  private final Set<Value> filters = new HashSet<>();
+
+  private TableReader(Catalog catalog) {
+    this.catalog = catalog;
+    values = new TreeReader(catalog);
+  }
+
+  /** Returns nothing for a statement such as DO or LOCK, whose tree says nothing. */
+  static Optional<Analysis> read(String tree, Catalog catalog) {
+    // A table's rules can add queries to the statement's own.
+    List<Node> queries = Node.parse(tree).stream().filter(it -> !it.has("utilityStmt")).toList();
+    return queries.stream()
+        .filter(query -> query.is("canSetTag", true))
+        .findFirst()
+        .map(main -> new TableReader(catalog).read(main, queries));
+  }
+
+  private Analysis read(Node main, List<Node> queries) {
+    queries.forEach(query -> query.withDescendants().forEach(this::readValues));
+    queries.forEach(query -> query.withDescendants().forEach(this::readEffects));
+    List<Query> withQueries =
+        main.nodes("cteList").stream()
+            .sorted(Comparator.comparingInt(with -> with.number("location")))
+            .map(with -> query(with.text("ctename"), with.node("ctequery")))
+            .toList();
+    return new Analysis(values.parameters, query("", main), withQueries, effects);
+  }
+
+  private Query query(String name, Node query) {
+    // INSERT … VALUES … ON CONFLICT is meant to skip a row. Its SELECT would be an item of FROM.
+    boolean maySkip =
+        query.has("onConflict")
+            && query.node("jointree").nodes("fromlist").stream()
+                .allMatch(item -> TreeReader.source(item).has("values_lists"));
+    return new Query(name, COMMANDS.get(query.number("commandType")), maySkip, values.value(query));
+  }
+
+  private void readValues(Node node) {
+    if (node.has("opno") && node.has("args")) {
+      // Going from the inside out keeps the stack short for a long sum.
+      values.value(node);
+    }
+    if (node.tag.equals("QUERY") && (node.parent == null || !node.is("commandType", SELECT))) {
+      values.markResults(node);
+    }
+    boolean ordersLimitedRows =
+        node.has("ressortgroupref")
+            && !node.is("ressortgroupref", 0)
+            && node.parent.has("limitCount");
+    if (ordersLimitedRows || Set.of("quals", "mergeJoinCondition").contains(node.field)) {
+      Value filter = values.value(node);
+      filters.addAll(filter.sources());
+      filter.isResult |= node.enclosing("QUERY", 0).is("commandType", MERGE);
+    }
+  }
+
+  private void readEffects(Node node) {
+    Stream.of("funcid", "opfuncid")
+        .filter(node::has)
+        .flatMap(id -> catalog.routines(Name.of(node.oid(id))).stream())
+        .forEach(effects::call);
+    effects.takesLock |= node.tag.equals("ROWMARKCLAUSE");
+    if (node.tag.equals("RANGETBLREF")) {
+      readSource(node.enclosing("QUERY", 0), node.number("rtindex"), TreeReader.source(node));
+    } else if (node.tag.equals("QUERY") && !node.is("commandType", SELECT)) {
+      readWrite(node, TreeReader.target(node));
+    }
+  }
+
+  private void readSource(Node query, int index, Node table) {
+    if (!table.is("rtekind", 0) || query.is("resultRelation", index)) {
+      return;
+    }
+    boolean isLocked =
+        query.nodes("rowMarks").stream()
+            .anyMatch(lock ->
+                lock.is("rti", index)
+                    && lock.number("strength") >= FOR_NO_KEY_UPDATE
+                    && !lock.is("waitPolicy", SKIP_LOCKED));
+    boolean isInPolicyOrRule =
+        query
+            .withAncestors()
+            .anyMatch(node ->
+                Set.of("securityQuals", "withCheckOptions").contains(node.field)
+                    || (node.parent == null && node.is("canSetTag", false)));
+    if (isLocked) {
+      add(Action.LOCK, table, search(query, table), List.of());
+    } else {
+      add(isInPolicyOrRule ? Action.IMPLIED_READ : Action.READ, table, null, List.of());
+    }
+  }
+
+  private void readWrite(Node query, Node table) {
+    if (query.is("commandType", MERGE)) {
+      add(Action.LOCK, table, search(query, table), List.of());
+    }
+    for (Node write :
+        query.is("commandType", MERGE) ? query.nodes("mergeActionList") : List.of(query)) {
+      Search search = write.equals(query) ? search(query, table) : null;
+      if (write.is("commandType", UPDATE)) {
+        add(Action.UPDATE, table, search, TreeReader.assignments(write));
+      } else if (write.is("commandType", DELETE)) {
+        add(Action.DELETE, table, search, List.of());
+      } else if (write.has("onConflict")) {
+        Node conflict = write.node("onConflict");
+        boolean updates = conflict.is("action", CONFLICT_UPDATES);
+        add(
+            updates ? Action.INSERT_OR_UPDATE : Action.INSERT_OR_SKIP,
+            table,
+            null,
+            conflict.nodes("onConflictSet"));
+      } else if (write.is("commandType", INSERT)) {
+        add(Action.INSERT, table, null, List.of());
+      }
+    }
+  }
+
+  private void add(Action action, Node table, Search search, List<Node> assignments) {
+    effects.accesses.add(
+        new Access(
+            action,
+            catalog.table(Name.of(table.oid("relid"))),
+            search,
+            assignments.stream().map(entry -> entry.number("resno")).collect(toSet())));
+  }
+
+  private Search search(Node query, Node table) {
+    Map<Integer, Value> columns = values.columnsOf(table);
+    Set<Value> fixed = new HashSet<>();
+    Stream.of(query.nodes("jointree", "mergeJoinCondition"), query.node("jointree").nodes("quals"))
+        .flatMap(List::stream)
+        .flatMap(condition -> terms(values.value(condition)))
+        .filter(term -> term.kind == Value.Kind.IN || term.name.equals("="))
+        .forEach(term -> {
+          for (int side = 0; side < 2; side++) {
+            if (Collections.disjoint(term.inputs.get(1 - side).sources(), columns.values())) {
+              fixed.add(term.inputs.get(side));
+            }
+          }
+        });
+    return new Search(numbersOf(columns, filters), numbersOf(columns, fixed));
+  }
+
+  private static Stream<Value> terms(Value condition) {
+    return condition.kind == Value.Kind.AND
+        ? condition.inputs.stream().flatMap(TableReader::terms)
+        : Stream.of(condition);
+  }
+
+  private static Set<Integer> numbersOf(Map<Integer, Value> columns, Set<Value> wanted) {
+    return columns.keySet().stream()
+        .filter(it -> wanted.contains(columns.get(it)))
+        .collect(toSet());
+  }
+}

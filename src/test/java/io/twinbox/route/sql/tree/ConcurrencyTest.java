@@ -1,0 +1,234 @@
+package io.twinbox.route.sql.tree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.mockito.Mockito.mock;
+
+import io.twinbox.check.FolderCheck;
+import io.twinbox.errors.RetryException;
+import io.twinbox.route.RunMode;
+import io.twinbox.route.sql.tree.Concurrency.Mode;
+import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Tests which handlers run concurrently. ReadThenWriteTest shows that their results are right. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConcurrencyTest {
+
+  private final DataSource database = TwinboxTest.dataSource(TwinboxTest.createDatabase());
+  private final JdbcTemplate jdbc = new JdbcTemplate(database);
+  @AutoClose private Connection session;
+
+  @BeforeAll
+  void createTables() throws SQLException {
+    jdbc.execute(
+        """
+        CREATE EXTENSION pgcrypto;
+        CREATE TABLE account (id int PRIMARY KEY, owner int, balance int, is_open bool);
+        CREATE TABLE entry (id serial PRIMARY KEY, account int, balance int) PARTITION BY HASH (id);
+        CREATE TABLE entry_0 PARTITION OF entry FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+        CREATE TABLE "order" (id int PRIMARY KEY, price int);
+        CREATE TABLE audit (what text);
+        CREATE VIEW funds AS SELECT id, balance FROM account;
+        CREATE FUNCTION is_free(int) RETURNS bool RETURN NOT EXISTS (SELECT FROM (audit JOIN "order" ON true));
+        CREATE TABLE room (id int CHECK (is_free(id)));
+        CREATE TABLE own (id int);
+        ALTER TABLE own ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY few ON own USING ((SELECT count(*) FROM audit) < 5);
+        GRANT ALL ON own, audit TO pg_monitor;
+        CREATE FUNCTION body() RETURNS void LANGUAGE sql AS '';
+        CREATE PROCEDURE run(id int) LANGUAGE sql AS 'SELECT body()';
+        CREATE FUNCTION fire() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM body(); RETURN NULL; END';
+        CREATE TABLE parent (id int PRIMARY KEY, n int);
+        CREATE TABLE child (id int REFERENCES parent ON DELETE CASCADE, n int);
+        CREATE TRIGGER fire AFTER INSERT OR DELETE OR UPDATE OF n ON child FOR EACH ROW EXECUTE FUNCTION fire();
+        CREATE VIEW children AS TABLE child
+        """);
+    session = database.getConnection();
+  }
+
+  private Mode mode(String handler) throws SQLException {
+    assumeTrue(!handler.contains("MERGE") || session.getMetaData().getDatabaseMajorVersion() >= 15);
+    Concurrency concurrency = new Concurrency();
+    Catalog catalog = new Catalog(session);
+    SqlModel model = new SqlModel(handler, Map.of(), catalog);
+    assertThat(model.hasAllTrees()).as(handler).isEqualTo(!handler.contains("TEMP"));
+    concurrency.add("book.sql", model, !handler.contains("allowNoRows"), catalog);
+    return concurrency.choose().mode();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT balance FROM account WHERE id = ?; UPDATE account SET balance = ?",
+        "SELECT price, 'FOR UPDATE' FROM \"order\" -- LOCK",
+        "WITH account AS (TABLE funds) UPDATE funds SET balance = account.balance FROM account",
+        "INSERT INTO entry VALUES ((SELECT max(id) + 1 FROM ONLY entry_0))",
+        "DELETE FROM account USING \"order\" WHERE account.id = \"order\".id",
+        "UPDATE funds SET balance = 0; INSERT INTO account VALUES (?)",
+        "MERGE INTO account USING (SELECT 1 AS k) AS s ON id = k WHEN NOT MATCHED THEN INSERT VALUES (1)",
+        "SELECT is_free(id) FROM account",
+        "CREATE TEMP TABLE x (id int); INSERT INTO x SELECT id FROM unnest(ARRAY[1]) AS u, account"
+      })
+  void aHandlerThatReadsATableAndTakesNoLockIsSerializable(String handler) throws SQLException {
+    assertThat(mode(handler)).isEqualTo(Mode.SERIALIZABLE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE funds SET balance = balance + ? WHERE id = ?; INSERT INTO entry (balance) VALUES (?)",
+        "UPDATE account SET balance = balance - 1 WHERE id = ? AND balance > 0 -- allowNoRows",
+        "UPDATE account SET is_open = false WHERE id = ? AND balance = 0; UPDATE account SET balance = 0 WHERE id = ?",
+        "WITH account AS (SELECT 1 AS id) INSERT INTO audit SELECT digest('a', 'md5') FROM account, unnest(ARRAY[1])",
+        "INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = account.balance + 1",
+        "MERGE INTO account USING (SELECT 1 AS k) AS s ON id = k WHEN MATCHED THEN UPDATE SET balance = 1",
+        "SELECT outbox_put('a', '{}', event_key => 'a'), outbox_cancel('a', 'b'), outbox_event_id('a', 'b', 'c')",
+        "SELECT balance FROM account WHERE owner = ? FOR UPDATE; UPDATE account SET balance = ?",
+        "SELECT FROM account WHERE id = ? AND is_open FOR NO KEY UPDATE; UPDATE account SET balance = 0",
+        "SELECT price FROM funds JOIN \"order\" USING (id) FOR UPDATE OF funds; UPDATE account SET balance = 1",
+        "INSERT INTO account VALUES (1) ON CONFLICT DO NOTHING; SELECT FROM account WHERE id = 1 FOR UPDATE",
+        "SELECT pg_advisory_xact_lock(1); INSERT INTO audit SELECT price FROM \"order\"",
+        "CREATE TEMP TABLE x (id int); INSERT INTO audit SELECT id FROM x"
+      })
+  void aHandlerThatOnlyWritesOrLocksWhatItReadsIsConcurrent(String handler) throws SQLException {
+    assertThat(mode(handler)).isEqualTo(Mode.READ_COMMITTED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT balance FROM entry ORDER BY id DESC LIMIT 1 FOR UPDATE; INSERT INTO entry_0 (balance) VALUES (?)",
+        "SELECT FROM account WHERE id = ? FOR UPDATE; INSERT INTO account VALUES (?)",
+        "SELECT FROM account WHERE id = 1 FOR UPDATE; INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = 2",
+        "SELECT balance FROM account FOR KEY SHARE; UPDATE funds SET balance = ?",
+        "SELECT balance FROM account FOR UPDATE SKIP LOCKED; UPDATE account SET balance = ?",
+        "SELECT id FROM account ORDER BY balance LIMIT 1 FOR UPDATE; UPDATE account SET balance = 1",
+        "SELECT FROM \"order\" FOR UPDATE; UPDATE account SET balance = (SELECT sum(balance) FROM funds)",
+        "SELECT pg_advisory_xact_lock(1); SELECT balance FROM account; UPDATE account SET balance = 1",
+        "LOCK audit; SELECT balance FROM account; UPDATE account SET balance = 1",
+        "UPDATE account SET is_open = false WHERE owner = 1 AND is_open; UPDATE account SET is_open = true WHERE id = 1",
+        "DELETE FROM account WHERE owner = 1; INSERT INTO account VALUES (1, 1) ON CONFLICT DO NOTHING",
+        "UPDATE account SET owner = 2 WHERE owner = 1",
+        "SELECT FROM account WHERE id = 1 AND balance > 0 FOR UPDATE; UPDATE account SET balance = 1 WHERE id = 1",
+        "UPDATE account SET owner = 1 WHERE id = 1 AND balance > 0; UPDATE account SET balance = 1 WHERE id = 1 -- allowNoRows",
+        "UPDATE account SET owner = 1 WHERE id = 1; INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = 1 -- allowNoRows",
+        "INSERT INTO room VALUES (1); INSERT INTO audit VALUES (1)"
+      })
+  void anyOtherHandlerRunsOneMessageAtATime(String handler) throws SQLException {
+    assertThat(mode(handler)).isEqualTo(Mode.ONE_AT_A_TIME);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ONE_AT_A_TIME  | SELECT balance INTO n FROM account; UPDATE account SET balance = n + 1
+          ONE_AT_A_TIME  | IF NOT EXISTS (SELECT FROM public."order" o) THEN INSERT INTO "order" VALUES (1); END IF
+          ONE_AT_A_TIME  | UPDATE account SET balance = 1; IF NOT FOUND THEN INSERT INTO account VALUES (1); END IF
+          ONE_AT_A_TIME  | n := (SELECT count(*) FROM generate_series(1, 2) AS g, entry); INSERT INTO entry_0 VALUES (n)
+          ONE_AT_A_TIME  | n := (SELECT balance FROM funds); UPDATE account SET balance = n
+          ONE_AT_A_TIME  | IF is_free(1) THEN INSERT INTO audit VALUES (1); END IF
+          ONE_AT_A_TIME  | UPDATE account SET is_open = false WHERE owner = 1 AND is_open; UPDATE account SET is_open = true WHERE id = 1
+          READ_COMMITTED | UPDATE account SET balance = balance - n WHERE id = 1; UPDATE account SET balance = n WHERE id = 2
+          ONE_AT_A_TIME  | EXECUTE 'SELECT ' || n
+          READ_COMMITTED | INSERT INTO audit VALUES (concat(extract(year FROM now()), 'FROM audit')) /* FROM audit */
+          READ_COMMITTED | UPDATE account SET balance = balance + 1; DELETE FROM audit; RAISE NOTICE USING HINT = 'a'
+          READ_COMMITTED | INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = 1, owner = 2
+          READ_COMMITTED | INSERT INTO account VALUES (n) ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = n
+          READ_COMMITTED | INSERT INTO audit SELECT price FROM "order"
+          """)
+  void aFunctionIsJudgedByItsWordsHoweverItIsReached(Mode mode, String body) throws SQLException {
+    String block = "$$ DECLARE n int; BEGIN %s; END $$".formatted(body);
+    jdbc.execute("CREATE OR REPLACE FUNCTION body() RETURNS void LANGUAGE plpgsql AS " + block);
+
+    assertThat(mode("SELECT body()")).isEqualTo(mode);
+    assertThat(mode("CALL run(id => ?)")).isEqualTo(mode);
+    assertThat(mode("DO " + block)).isEqualTo(mode);
+    assertThat(mode("INSERT INTO children VALUES (1)")).isEqualTo(mode);
+    assertThat(mode("UPDATE child SET n = 1")).isEqualTo(mode);
+    assertThat(mode("DELETE FROM parent")).isEqualTo(mode);
+    assertThat(mode("UPDATE child SET id = 1; UPDATE parent SET n = 1"))
+        .isEqualTo(Mode.READ_COMMITTED);
+  }
+
+  @Test
+  void withoutATreeNoVerdictIsGuessed() {
+    ProxyFactory dropsNotices = new ProxyFactory(session);
+    dropsNotices.addAdvice(
+        (MethodInterceptor)
+            call ->
+                call.getMethod().getName().equals("prepareStatement")
+                    ? mock(PreparedStatement.class)
+                    : call.proceed());
+    Catalog catalog = new Catalog((Connection) dropsNotices.getProxy());
+
+    assertThatThrownBy(() -> new SqlModel("SELECT 1", Map.of(), catalog))
+        .isInstanceOf(RetryException.class)
+        .hasMessageContaining("cannot read PostgreSQL's tree");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"READ_COMMITTED, SELECT 1", "ONE_AT_A_TIME, INSERT INTO audit VALUES (1)"})
+  void theReadsOfARowSecurityPolicyCount(Mode mode, String other) throws SQLException {
+    session.createStatement().execute("SET ROLE pg_monitor");
+    try {
+      assertThat(mode("INSERT INTO own VALUES (1); " + other)).isEqualTo(mode);
+    } finally {
+      session.createStatement().execute("RESET ROLE");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          log: a                                           |                | concurrently at READ COMMITTED
+          to: 'sql:TABLE account'                          |                | at SERIALIZABLE, because handle.camel.yaml:1 reads account
+          to: 'sql:TABLE account'                          | READ_COMMITTED | at READ COMMITTED, because spring.datasource
+          bean: {beanType: java.lang.Object, method: wait} |                | one message at a time, because handle.camel.yaml runs Java
+          bean: {beanType: java.lang.Object, method: wait} | SERIALIZABLE   | concurrently at SERIALIZABLE
+          setHeader: {name: CamelSqlQuery, constant: a}    |                | one message at a time, because the header
+          to: 'class:java.lang.Object?method=hashCode'     |                | transaction-isolation=TRANSACTION_SERIALIZABLE
+          setBody: {simple: '${bean:dataSource.unwrap}'} |                | one message at a time
+          """)
+  void checkSaysHowAFoldersHandlerRuns(
+      String step, String level, String description, @TempDir Path dir)
+      throws IOException, SQLException {
+    Files.writeString(
+        dir.resolve("handle.camel.yaml"),
+        "- from: {uri: 'direct:handle', steps: [%s]}".formatted(step));
+    Files.writeString(
+        dir.resolve("topic.properties"),
+        level == null ? "" : "spring.datasource.hikari.transaction-isolation=TRANSACTION_" + level);
+    FolderCheck check = new FolderCheck(dir, _ -> {});
+
+    Object mistakes = check.mistakes(database);
+
+    assertThat(check.runMode().map(RunMode::description).orElse(mistakes.toString()))
+        .contains(description);
+  }
+}
