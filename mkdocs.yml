@@ -80,6 +80,7 @@ nav:
       - Interfaces:
           - commands.md
           - settings.md
+          - rules.md
           - sql.md
           - reference.md
       - What to expect:

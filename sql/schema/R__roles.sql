@@ -139,10 +139,6 @@ BEGIN
 
   -- The role twinbox_read is for read-only users and tools, such as KEDA. It must not see payloads.
   GRANT SELECT ON pubsub_outbox_queue, pubsub_outbox_status, produce_watermark, produce_run, twinbox_audit TO twinbox_read;
-  -- The next release may drop these views, and a rollback then runs this file without them.
-  IF to_regclass('pubsub_outbox_backlog') IS NOT NULL THEN
-    GRANT SELECT ON pubsub_outbox_backlog, produce_watermark_status TO twinbox_maintain, twinbox_read;
-  END IF;
 END
 $$;
 

@@ -52,7 +52,7 @@ SELECT TO_HEX(MD5(TO_JSON_STRING(x))) AS event_key FROM b AS x
 SELECT id AS event_key, p AS payload FROM d.t WHERE NEW UNION ALL
 SELECT GENERATE_UUID(), p FROM d.u WHERE NEW -- GENERATE_UUID()
 
-WITH a AS (SELECT GENERATE_UUID() AS id, RAND() AS r, k FROM d.u)
+WITH a AS (SELECT id, k FROM d.u)
 SELECT CONCAT(t.id, rand, k, 'RAND()', (SELECT MAX(v) FROM d.v WHERE day < CURRENT_DATE())) AS event_key, @since AS watermark
 FROM d.t JOIN a USING (k) WHERE @since < @until
 
@@ -127,7 +127,7 @@ WHERE ts >= TIMESTAMP_TRUNC(@since, DAY) AND ts < @until GROUP BY day
 
 SELECT CONCAT(id, MAX(version)) AS event_key, ARRAY_AGG(p ORDER BY ts DESC LIMIT 1)[OFFSET(0)] AS payload FROM d.t WHERE NEW GROUP BY id
 
-SELECT (SELECT SUM(x) FROM UNNEST(lines) AS x) AS payload FROM d.t WHERE NEW
+SELECT id AS event_key, (SELECT SUM(x) FROM UNNEST(lines) AS x) AS payload FROM d.t WHERE NEW
 QUALIFY ROW_NUMBER() OVER (PARTITION BY id ORDER BY ts DESC) = 1
 
 SELECT month_end AS watermark FROM d.t WHERE month_end >= @since
@@ -167,3 +167,42 @@ SELECT id AS event_key, ts AS watermark FROM d.t WHERE NEW UNION ALL SELECT 'hea
 
 SELECT CONCAT(id, day) AS event_key, TIMESTAMP(day) AS watermark
 FROM d.t, UNNEST(GENERATE_DATE_ARRAY(DATE(@since), CURRENT_DATE())) AS day WHERE TIMESTAMP(day) < @until
+
+FROM d.t |> WHERE NEW
+|> EXTEND GENERATE_UUID() AS event_key -- GENERATE_UUID()
+
+FROM d.t |> WHERE NEW
+|> EXTEND CONCAT(id, CURRENT_DATE()) AS k -- CURRENT_DATE()
+|> SELECT k AS event_key, p AS payload
+
+FROM d.t |> WHERE NEW
+|> AGGREGATE SUM(x) AS payload GROUP BY id AS event_key -- SUM()
+
+FROM d.t |> AGGREGATE SUM(x) AS payload, MAX(ts) AS ts GROUP BY id |> WHERE NEW |> EXTEND CONCAT(id, ts) AS event_key
+
+SELECT id AS event_key, IF(n = 1, 50, 0) AS payload FROM (SELECT *,
+ROW_NUMBER() OVER (PARTITION BY customer ORDER BY ts) AS n FROM d.t WHERE NEW) -- ROW_NUMBER()
+
+SELECT id AS event_key, p AS payload FROM d.t WHERE NEW
+QUALIFY ROW_NUMBER() OVER (PARTITION BY customer ORDER BY ts) = 1 -- ROW_NUMBER()
+
+SELECT id AS event_key, FIRST_VALUE(id) OVER w = id AS payload -- FIRST_VALUE()
+FROM d.t WHERE NEW WINDOW w AS (PARTITION BY customer ORDER BY ts)
+
+SELECT id AS event_key, LEAD(id) OVER (PARTITION BY customer ORDER BY ts) IS NULL AS payload -- LEAD()
+FROM d.t WHERE NEW
+
+SELECT id AS event_key, COUNT(*) OVER (PARTITION BY customer) AS payload -- COUNT()
+FROM d.t WHERE IF(is_late, TRUE, NEW)
+
+SELECT id AS event_key, SUM(IF(NEW, x, 0)) AS payload FROM d.t GROUP BY id -- SUM()
+
+SELECT CONCAT(id, MAX(v)) AS event_key, SUM(x) AS payload FROM d.t GROUP BY id HAVING LOGICAL_OR(NEW)
+
+SELECT CONCAT(id, '/', v) AS event_key, p AS payload FROM d.t WHERE NEW
+QUALIFY ROW_NUMBER() OVER (PARTITION BY id, v ORDER BY loaded) = 1
+
+SELECT id AS event_key, IF(n = 1, 50, 0) AS payload FROM (SELECT *,
+ROW_NUMBER() OVER (PARTITION BY customer ORDER BY ts) AS n FROM d.t) WHERE NEW
+
+SELECT id AS event_key, ANY_VALUE(p) AS payload, MIN(ts) AS watermark FROM d.t WHERE NEW GROUP BY id

@@ -155,7 +155,8 @@ class DocumentationTest {
   void theManualStaysShortEnoughToFinish() throws IOException {
     List<Path> written =
         documents().stream()
-            .filter(page -> !page.endsWith("commands.md") && !page.endsWith("settings.md"))
+            .filter(page ->
+                Stream.of("commands.md", "rules.md", "settings.md").noneMatch(page::endsWith))
             .toList();
     String corePath = Files.readString(Path.of("README.md")).split("## The manual")[1];
     Stream<Path> corePages =

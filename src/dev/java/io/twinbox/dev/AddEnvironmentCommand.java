@@ -1,6 +1,5 @@
 package io.twinbox.dev;
 
-import io.twinbox.check.Kustomization;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
@@ -10,6 +9,7 @@ import io.twinbox.dev.deploy.Environment;
 import io.twinbox.dev.deploy.SharedFiles;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
+import io.twinbox.project.Kustomization;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,14 +1,16 @@
 package io.twinbox.dev;
 
 import io.twinbox.check.FolderCheck;
-import io.twinbox.check.RouteCopyCheck;
+import io.twinbox.check.MisplacedCopy;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Project;
 import io.twinbox.route.EditableRoute;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +42,8 @@ final class EditRouteCommand implements Callable<Integer> {
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     "Only the routes produce, publish, consume and apply can be copied (docs/edit-built-in-routes.md)."));
-    if (!Files.isDirectory(folder) || new RouteCopyCheck().misplaced(route, folder).isPresent()) {
+    if (!Files.isDirectory(folder)
+        || MisplacedCopy.find(Project.in(List.of(folder)), route, folder).isPresent()) {
       throw new IllegalArgumentException(
           "%s does not run the route %s. Pass %s."
               .formatted(Folders.absolute(folder), name, route.folderKind));

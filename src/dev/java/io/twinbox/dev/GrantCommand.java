@@ -97,10 +97,6 @@ final class GrantCommand implements Callable<Integer> {
           done.add(admin.grantRights(file, service));
         }
       }
-      if (admin.needsMigrate()) {
-        done.add(
-            "A role is newer than Twinbox's tables. To give the role its permissions, run the Job migrate again (docs/deploy.md#run-migrate-again).");
-      }
       admin.commit();
     }
     PrintWriter out = spec.commandLine().getOut();

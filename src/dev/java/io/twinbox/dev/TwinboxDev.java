@@ -14,6 +14,7 @@ import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.rows.SourceTables;
 import io.twinbox.local.schema.ThrowawayDatabase;
 import io.twinbox.local.schema.ThrowawayServer;
+import io.twinbox.project.Project;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +55,8 @@ public final class TwinboxDev implements LocalBackends {
   }
 
   @Override
-  public List<Finding> checkDeployment(Path folder, Consumer<Finding> warnings) {
-    return DeploymentCheck.check(folder, warnings);
+  public List<Finding> checkDeployment(Project project, Path folder, Consumer<Finding> warnings) {
+    return DeploymentCheck.check(project, folder, warnings);
   }
 
   @Override

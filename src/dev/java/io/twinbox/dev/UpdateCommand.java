@@ -1,9 +1,9 @@
 package io.twinbox.dev;
 
-import io.twinbox.check.Kustomization;
 import io.twinbox.dev.deploy.Environment;
 import io.twinbox.dev.deploy.SharedFiles;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Kustomization;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

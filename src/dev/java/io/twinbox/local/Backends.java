@@ -9,7 +9,7 @@ import io.twinbox.local.pubsub.LocalPubSub;
 import io.twinbox.local.rows.SourceTables;
 import io.twinbox.local.schema.TeamSchema;
 import io.twinbox.local.schema.ThrowawayServer;
-import io.twinbox.serve.Folder;
+import io.twinbox.project.Folder;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;

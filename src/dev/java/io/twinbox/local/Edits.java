@@ -5,7 +5,7 @@ import io.twinbox.files.Changes.Change;
 import io.twinbox.files.Folders;
 import io.twinbox.files.Includes;
 import io.twinbox.local.rows.SourceTables;
-import io.twinbox.serve.Folder;
+import io.twinbox.project.Folder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

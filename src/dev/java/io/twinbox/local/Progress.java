@@ -1,7 +1,7 @@
 package io.twinbox.local;
 
 import io.twinbox.database.SqlResources;
-import io.twinbox.serve.Folder;
+import io.twinbox.project.Folder;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

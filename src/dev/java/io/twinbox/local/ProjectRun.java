@@ -1,7 +1,6 @@
 package io.twinbox.local;
 
-import io.twinbox.check.ProjectCheck;
-import io.twinbox.check.StartCheck;
+import io.twinbox.check.Rules;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;
@@ -11,9 +10,11 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.local.Edits.Edit;
 import io.twinbox.local.bigquery.LocalBigQuery;
-import io.twinbox.serve.Folder;
-import io.twinbox.serve.RouteSets;
+import io.twinbox.project.Folder;
+import io.twinbox.project.Project;
+import io.twinbox.project.RouteSets;
 import io.twinbox.serve.Twinboxes;
+import io.twinbox.start.StartCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -209,16 +210,17 @@ public final class ProjectRun implements AutoCloseable {
     if (empty != null) {
       throw new IllegalArgumentException(empty);
     }
-    List<Path> dirs = Folders.in(roots);
-    List<Finding> findings = new ArrayList<>(ProjectCheck.check(dirs));
-    findings.addAll(ProjectCheck.sharedNames(dirs, true));
-    folders = dirs.stream().map(dir -> Folder.read(dir, arguments)).toList();
+    Project project = Project.inOneProcess(roots, List.of());
+    List<Finding> findings = new ArrayList<>(Rules.ofProject(project));
+    folders = project.folders().stream().map(dir -> Folder.read(dir, arguments)).toList();
     Map<String, Object> local = new HashMap<>(arguments);
     local.put(StandIn.URL, "");
     for (Folder folder : folders) {
       List<String> routeSets = RouteSets.of(folder, folders);
       routeSets.removeIf(set -> !LocalTwinboxes.isWanted(set, arguments));
-      findings.addAll(StartCheck.inProject(TopicSettings.read(folder.dir(), local), routeSets));
+      findings.addAll(
+          StartCheck.inProject(
+              TopicSettings.with(project.settings(folder.dir()), local), routeSets));
     }
     StartupException.throwIfAny(findings);
     boolean needsBigQuery =

@@ -10,7 +10,7 @@ import io.twinbox.local.rows.SourceTables;
 import io.twinbox.produce.RangeQuery;
 import io.twinbox.produce.StartDate;
 import io.twinbox.produce.Tally;
-import io.twinbox.serve.Folder;
+import io.twinbox.project.Folder;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.Connection;

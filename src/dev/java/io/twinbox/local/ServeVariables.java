@@ -6,7 +6,7 @@ import io.twinbox.config.SettingNames;
 import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
-import io.twinbox.serve.Folder;
+import io.twinbox.project.Folder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -29,6 +29,9 @@ public final class CallOutcome {
    */
   public boolean notCarriedOut;
 
+  /** Whether the call has had an effect on which the handler has to act. */
+  public boolean needsBooking;
+
   /** Whether a call with several HTTP requests has failed after one of them had succeeded. */
   public boolean partlyDone;
 

@@ -79,7 +79,7 @@ public final class CallSettings {
     ConsumerFolder folder = new ConsumerFolder(TopicCamel.create(environment, none), dir);
     try {
       folder.standInForSecrets();
-      folder.guard(none, null);
+      folder.read(none, null);
     } catch (StartupException e) {
       // Ignore errors in the consumer's routes here. They are reported when the consumer starts.
     }

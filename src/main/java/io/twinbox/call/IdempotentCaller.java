@@ -10,12 +10,14 @@ import io.twinbox.call.request.Lookups;
 import io.twinbox.call.request.RequestRunner;
 import io.twinbox.call.request.RequestSequence;
 import io.twinbox.call.request.ResponseMemory;
+import io.twinbox.call.walk.Symbols;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.errors.SqlState;
 import io.twinbox.files.Folders;
+import io.twinbox.route.Booking;
 import io.twinbox.route.ConsumerFolder;
 import java.time.Clock;
 import java.util.function.Consumer;
@@ -70,6 +72,7 @@ public class IdempotentCaller {
   private volatile RouteVersion routeVersion;
 
   private volatile String keySuffix;
+  private volatile Booking booking;
 
   IdempotentCaller(
       RequestRunner route,
@@ -92,8 +95,10 @@ public class IdempotentCaller {
 
   @EventListener
   void use(ConsumerFolder folder) {
-    throttle.expectSeveralHosts(Hosts.comeFromData(folder.camel(), folder.callDefinitions()));
-    keySuffix = KeySuffix.of(folder.camel(), folder.callDefinitions());
+    throttle.expectSeveralHosts(
+        folder.requests().stream().anyMatch(it -> it.host().contains(Symbols.OF_MESSAGE)));
+    keySuffix = KeySuffix.of(folder.requests());
+    booking = folder.booking();
     routeVersion = folder.callRoutes().isEmpty() ? null : RouteVersion.of(folder);
     hasRoute = routeVersion != null;
   }
@@ -157,6 +162,8 @@ public class IdempotentCaller {
       }
     }
     if (recorded == null || outcome.response != null) {
+      outcome.needsBooking |=
+          recorded != null && !outcome.notCarriedOut && booking.isNeededAfterAnyEffect();
       return;
     }
     if (recorded.doubt() != null) {
@@ -232,6 +239,7 @@ public class IdempotentCaller {
     call.throttleWith(permit);
     try {
       outcome.response = route.run(request, call);
+      outcome.needsBooking = booking.isNeededAfter(call.succeededSteps());
       outcome.hostIsDown = false;
       outcome.notCarriedOut = !call.hasSent();
       if (outcome.notCarriedOut) {

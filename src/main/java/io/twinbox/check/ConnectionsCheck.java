@@ -1,17 +1,16 @@
 package io.twinbox.check;
 
+import com.google.common.primitives.Ints;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.files.TopicFile;
+import io.twinbox.project.Terraform;
 import io.twinbox.serve.Connections;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Finds a project that needs more database connections than {@code serve} would be given. */
 public final class ConnectionsCheck {
@@ -40,22 +39,21 @@ public final class ConnectionsCheck {
   }
 
   private static Optional<Finding> onCloudRun(Path project, Path file) {
-    String text = TopicFile.read(file).replaceAll("(?m)(#|//).*$", "");
+    Terraform service = Terraform.read(file);
     String limit =
-        find("\\bconnections\\s*=\\s*(?!null)(\\S.*)", text)
-            .findFirst()
-            .orElse("" + Connections.DEFAULT)
-            .strip();
-    String without = find("\\bwithout\\s*=\\s*(\\[[^]]*]|\\S+)", text).findFirst().orElse("[]");
-    if (!limit.matches("\\d{1,9}") || !without.matches("\\[(\"[^\"$]*\"|[\\s,])*]")) {
+        service
+            .get("connections")
+            .map(Terraform::text)
+            .filter(it -> !it.equals("null"))
+            .orElse("" + Connections.DEFAULT);
+    Optional<List<String>> without =
+        service.get("without").map(Terraform::strings).orElse(Optional.of(List.of()));
+    if (Ints.tryParse(limit) == null || without.isEmpty()) {
       // Only Terraform can evaluate an expression.
       return Optional.empty();
     }
     try {
-      int needed =
-          Connections.needed(
-              project,
-              find("\"([^\"]*)\"", without).flatMap(part -> Stream.of(part.split(","))).toList());
+      int needed = Connections.needed(project, without.get());
       return Optional.of(
               new Finding(
                   file.toString(),
@@ -72,9 +70,5 @@ public final class ConnectionsCheck {
   private static String problem(int needed, int limit) {
     return "As one service, this project needs at least %d database connections, so serve would not start with %d"
         .formatted(needed, limit);
-  }
-
-  private static Stream<String> find(String pattern, String text) {
-    return Pattern.compile(pattern).matcher(text).results().map(match -> match.group(1));
   }
 }

@@ -1,9 +1,10 @@
 package io.twinbox.check;
 
 import com.google.common.collect.Iterables;
-import io.twinbox.check.Kustomization.Entry;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Kustomization;
+import io.twinbox.project.Kustomization.Entry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,15 +1,16 @@
 package io.twinbox.check;
 
-import io.twinbox.check.Kustomization.Entry;
 import io.twinbox.config.PropertiesFileCheck;
 import io.twinbox.config.Schedule;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Kustomization;
+import io.twinbox.project.Kustomization.Entry;
+import io.twinbox.project.Project;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
 
@@ -25,12 +26,12 @@ public final class DeployedSchedule {
   private DeployedSchedule() {}
 
   /** Checks the CronJob's schedule. Also tries to fix it, unless {@code changes} is null. */
-  public static List<Finding> check(Path dir, Consumer<String> changes) {
+  public static List<Finding> check(Project project, Path dir, Consumer<String> changes) {
     Path file = dir.resolve(Kustomization.FILE);
     if (!Files.exists(file)) {
       return List.of();
     }
-    Environment settings = TopicSettings.read(dir, Map.of());
+    Environment settings = project.settings(dir);
     if (TopicSettings.isSet(settings, Schedule.SETTING)
         && TopicSettings.lacks(settings, Schedule.SETTING)) {
       return List.of(

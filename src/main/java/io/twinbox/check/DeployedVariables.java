@@ -9,6 +9,7 @@ import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
+import io.twinbox.project.Kustomization;
 import io.twinbox.serve.CommandSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;

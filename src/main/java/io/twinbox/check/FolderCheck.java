@@ -6,14 +6,14 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Folder;
+import io.twinbox.project.Project;
+import io.twinbox.project.RouteSets;
 import io.twinbox.route.CamelErrors;
 import io.twinbox.route.ConsumerFolder;
 import io.twinbox.route.RunMode;
 import io.twinbox.route.Statement;
-import io.twinbox.route.TopicCheck;
 import io.twinbox.route.UnsetSettings;
-import io.twinbox.serve.Folder;
-import io.twinbox.serve.RouteSets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -31,6 +31,7 @@ import org.springframework.core.env.Environment;
 /** Checks one folder's settings, routes, SQL, query and list of deployed files. */
 public final class FolderCheck implements TopicCheck.Listener {
 
+  private final Project project;
   private final Path dir;
   private final Environment settings;
   private final Consumer<Finding> warnings;
@@ -44,10 +45,11 @@ public final class FolderCheck implements TopicCheck.Listener {
   private boolean hasUnknownSql;
   private Optional<RunMode> runMode = Optional.empty();
 
-  public FolderCheck(Path dir, Consumer<Finding> warnings) {
+  public FolderCheck(Project project, Path dir, Consumer<Finding> warnings) {
+    this.project = project;
     this.dir = dir;
     this.warnings = warnings;
-    settings = TopicSettings.read(dir, Map.of());
+    settings = project.settings(dir);
   }
 
   /**
@@ -56,7 +58,25 @@ public final class FolderCheck implements TopicCheck.Listener {
    * @param database the database that parses the SQL statements, or null if none is available
    */
   public List<Finding> mistakes(DataSource database) throws SQLException {
-    Folder folder = Folder.readNames(dir);
+    ofFiles();
+    mistakes.addAll(TopicCheck.check(project, dir, database, this));
+    unset.keySet().removeIf(name -> DeployedVariables.supply(settings, name));
+    RequiredSettings.report(settings, unset).ifPresent(mistakes::add);
+    if (mistakes.isEmpty() && Folders.hasQuery(dir)) {
+      UndocumentedFunctions.in(dir.resolve("query.sql")).forEach(warnings);
+    }
+    try {
+      mistakes.addAll(DeployedFiles.check(dir, used));
+    } catch (StartupException | YamlEngineException e) {
+      // If an earlier check has reported the same error, distinct() removes the duplicate.
+      mistakes.addAll(CamelErrors.findings("kustomization.yaml", e));
+    }
+    return mistakes.stream().distinct().toList();
+  }
+
+  /** Returns the mistakes in the files other than routes. Settings that are not set are none. */
+  public List<Finding> ofFiles() {
+    Folder folder = project.folder(dir);
     List<String> routeSets = RouteSets.of(folder, List.of(folder));
     unset.putAll(RequiredSettings.unset(settings, routeSets));
     Map<String, Object> dummies = new HashMap<>();
@@ -73,25 +93,15 @@ public final class FolderCheck implements TopicCheck.Listener {
         dummies.put(name, "unset");
       }
     }
-    mistakes.addAll(StartCheck.ofFolder(TopicSettings.read(dir, dummies), routeSets));
-    mistakes.addAll(TopicCheck.check(dir, database, this));
-    unset.keySet().removeIf(name -> DeployedVariables.supply(settings, name));
-    RequiredSettings.report(settings, unset).ifPresent(mistakes::add);
-    if (mistakes.isEmpty() && Folders.hasQuery(dir)) {
-      UndocumentedFunctions.in(dir.resolve("query.sql")).forEach(warnings);
-    }
-    try {
-      mistakes.addAll(DeployedFiles.check(dir, used));
-    } catch (StartupException | YamlEngineException e) {
-      // If an earlier check has reported the same error, distinct() removes the duplicate.
-      mistakes.addAll(CamelErrors.findings("kustomization.yaml", e));
-    }
-    return mistakes.stream().distinct().toList();
+    mistakes.addAll(Rules.ofFolder(TopicSettings.with(settings, dummies), routeSets));
+    return mistakes;
   }
 
   private List<String> unsetIn(Path query) {
     try {
-      return QueryText.unsetIn(query);
+      return QueryText.settingsIn(query).stream()
+          .filter(name -> TopicSettings.lacks(settings, name))
+          .toList();
     } catch (StartupException unreadable) {
       mistakes.addAll(unreadable.findings());
       return List.of();
@@ -145,8 +155,8 @@ public final class FolderCheck implements TopicCheck.Listener {
 
   /** Brings the list of files in the folder's kustomization.yaml up to date. */
   public static void fix(Path topicDir, Consumer<String> changes) throws SQLException {
-    FolderCheck check = new FolderCheck(topicDir, warning -> {});
-    TopicCheck.check(topicDir, null, check);
+    FolderCheck check = new FolderCheck(Project.in(List.of(topicDir)), topicDir, warning -> {});
+    TopicCheck.check(check.project, topicDir, null, check);
     try {
       DeployedFiles.fix(topicDir, check.used, changes);
     } catch (YamlEngineException e) {

@@ -1,8 +1,9 @@
 package io.twinbox.check;
 
-import io.twinbox.check.Kustomization.Entry;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Kustomization;
+import io.twinbox.project.Kustomization.Entry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,8 +3,9 @@ package io.twinbox.command;
 import io.twinbox.check.ConnectionsCheck;
 import io.twinbox.check.DeployedSchedule;
 import io.twinbox.check.FolderCheck;
-import io.twinbox.check.ProjectCheck;
+import io.twinbox.check.RareQuery;
 import io.twinbox.check.RemovedFolders;
+import io.twinbox.check.Rules;
 import io.twinbox.check.UndocumentedFunctions;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.DevServer;
@@ -22,6 +23,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Project;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -29,7 +31,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -51,6 +52,7 @@ final class CheckCommand implements Callable<Integer> {
 
   private final Environment environment;
   private final LocalBackends local;
+  private Project project;
 
   @Spec private CommandSpec spec;
 
@@ -88,15 +90,15 @@ final class CheckCommand implements Callable<Integer> {
       out.println(empty);
       return 1;
     }
-    List<Path> folders = Folders.in(roots);
+    project = Project.in(roots);
+    List<Path> folders = project.folders();
     if (local != null && devServer.url() == null) {
       folders.stream().filter(this::hasTables).findFirst().ifPresent(local::expectDatabase);
     }
     if (local != null && folders.stream().anyMatch(CheckCommand::hasSchemas)) {
       local.expectQueries();
     }
-    List<Finding> ofProject = new ArrayList<>(ProjectCheck.check(folders));
-    ofProject.addAll(ProjectCheck.sharedNames(folders, false));
+    List<Finding> ofProject = Rules.ofProject(project);
     List<Object> projectWarnings = new ArrayList<>();
     RemovedFolders.check(roots, fix ? out::println : null, projectWarnings::add);
     boolean passed = true;
@@ -126,12 +128,12 @@ final class CheckCommand implements Callable<Integer> {
           }
         }
         if (canParse) {
-          ProjectCheck.rareQuery(folder, folders).ifPresent(remarks::note);
-          mistakes.addAll(DeployedSchedule.check(folder, fix ? out::println : null));
+          RareQuery.note(project, folder).ifPresent(remarks::note);
+          mistakes.addAll(DeployedSchedule.check(project, folder, fix ? out::println : null));
         }
         if (mistakes.isEmpty() && local != null) {
           checkQuery(folder);
-          mistakes.addAll(local.checkDeployment(folder, warnings));
+          mistakes.addAll(local.checkDeployment(project, folder, warnings));
         }
       } catch (RuntimeException
           | IOException
@@ -150,9 +152,8 @@ final class CheckCommand implements Callable<Integer> {
     List<Finding> ofDeployment = new ArrayList<>();
     if (passed) {
       Folders.project(roots.get(0))
-          .filter(project -> Folders.in(List.of(project)).size() == folders.size())
-          .ifPresent(
-              project -> ofDeployment.addAll(ConnectionsCheck.check(project, remarks::note)));
+          .filter(top -> Folders.in(List.of(top)).size() == folders.size())
+          .ifPresent(top -> ofDeployment.addAll(ConnectionsCheck.check(top, remarks::note)));
     }
     projectWarnings.forEach(remarks::warn);
     if (local != null) {
@@ -172,7 +173,7 @@ final class CheckCommand implements Callable<Integer> {
 
   private List<Finding> check(Path folder, TestDatabase tables, Consumer<Finding> warnings)
       throws SQLException, IOException {
-    FolderCheck check = new FolderCheck(folder, warnings);
+    FolderCheck check = new FolderCheck(project, folder, warnings);
     List<Finding> mistakes =
         database
             ? TopicTests.check(check, new Databases(environment).primary())
@@ -199,7 +200,8 @@ final class CheckCommand implements Callable<Integer> {
     } else if (!QueryText.unsetIn(folder.resolve("query.sql")).isEmpty()) {
       notChecked(folder, "query.sql", UNSET);
     } else if (!local.bigQuery().isEmpty()) {
-      new GivenRows(folder, TopicSettings.read(folder, local.bigQuery())).check(remarks::note);
+      new GivenRows(folder, TopicSettings.with(project.settings(folder), local.bigQuery()))
+          .check(remarks::note);
       local.withRows(folder, remarks::note, bigQuery -> {});
     }
   }
@@ -210,7 +212,7 @@ final class CheckCommand implements Callable<Integer> {
       return;
     }
     TotalsCheck totals = new TotalsCheck(pair);
-    totals.requireSettings(TopicSettings.read(pair.folder(), Map.of()));
+    totals.requireSettings(project.settings(pair.folder()));
     if (database || tables != null) {
       DataSource source = database ? new Databases(environment).primary() : tables.dataSource();
       try (Connection session = source.getConnection()) {
@@ -226,7 +228,9 @@ final class CheckCommand implements Callable<Integer> {
           note -> {},
           bigQuery ->
               totals.dryRun(
-                  TopicSettings.read(pair.folder(), bigQuery), remarks::warn, remarks::note));
+                  TopicSettings.with(project.settings(pair.folder()), bigQuery),
+                  remarks::warn,
+                  remarks::note));
     }
   }
 

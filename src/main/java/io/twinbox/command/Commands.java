@@ -28,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
@@ -51,20 +50,6 @@ import picocli.CommandLine.ScopeType;
  */
 @Command(name = "twinbox")
 public final class Commands {
-
-  /** A topic may have had an operation of this name before the command existed. */
-  private static final Set<String> NEWER_THAN_OPERATIONS =
-      Set.of(
-          "call-settle",
-          "completion",
-          "dispatch",
-          "grant",
-          "help",
-          "preview",
-          "produce",
-          "restore",
-          "rewind",
-          "serve");
 
   private static final int FAILED = 1;
   static final int WRONG_USAGE = 2;
@@ -156,9 +141,6 @@ public final class Commands {
     line.addSubcommand(new Help());
     line.addSubcommand(new CompletionCommand());
     for (SqlFile file : SqlFile.readAll("operation", environment)) {
-      if (NEWER_THAN_OPERATIONS.contains(file.name())) {
-        line.getCommandSpec().removeSubcommand(file.name());
-      }
       // A topic's operation may be called test. Hawtio has it.
       if (!line.getSubcommands().containsKey(file.name())) {
         line.addSubcommand(file.name(), new OperationCommand(environment, file).spec());

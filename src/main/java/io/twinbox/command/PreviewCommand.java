@@ -1,7 +1,7 @@
 package io.twinbox.command;
 
-import io.twinbox.check.BindingCheck;
 import io.twinbox.check.DeployedVariables;
+import io.twinbox.check.InvalidSetting;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.Heartbeat;
 import io.twinbox.command.cli.LocalRunSettings;
@@ -51,9 +51,6 @@ import picocli.CommandLine.Spec;
     footer =
         "Exits with 1 if the run would fail, for example because of twinbox.produce.max-events.")
 final class PreviewCommand implements Callable<Integer> {
-
-  private static final String CAN_CHECK_START =
-      "SELECT to_regproc('produce_refuse_early_start') IS NOT NULL";
 
   private Environment environment;
   private final LocalRunSettings run;
@@ -131,9 +128,7 @@ final class PreviewCommand implements Callable<Integer> {
       }
       requireAcceptedNames(JdbcClient.create(jdbc));
       // A preview of the next version may run before the rollout has migrated the database.
-      if (jdbc.queryForObject(CAN_CHECK_START, Map.of(), Boolean.class)) {
-        jdbc.queryForList(Tally.statement("refuse-early-start"), parameters);
-      }
+      jdbc.queryForList(Tally.statement("refuse-early-start"), parameters);
       requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"), jdbc.getJdbcTemplate());
     }
     return 0;
@@ -157,7 +152,7 @@ final class PreviewCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "Set topic.name and twinbox.source to the values that produce uses. preview needs them to tell known events from new events.");
     }
-    List<Finding> mistakes = BindingCheck.check(environment);
+    List<Finding> mistakes = InvalidSetting.check(environment);
     if (!mistakes.isEmpty()) {
       throw new StartupException(mistakes);
     }

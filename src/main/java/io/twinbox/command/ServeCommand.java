@@ -1,7 +1,6 @@
 package io.twinbox.command;
 
-import io.twinbox.check.ProjectCheck;
-import io.twinbox.check.StartCheck;
+import io.twinbox.check.Rules;
 import io.twinbox.command.cli.Input;
 import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.config.TopicSettings;
@@ -10,9 +9,11 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.files.Permissions;
 import io.twinbox.files.Snapshot;
+import io.twinbox.project.Project;
+import io.twinbox.project.RouteSets;
 import io.twinbox.serve.Connections;
 import io.twinbox.serve.ProjectService;
-import io.twinbox.serve.RouteSets;
+import io.twinbox.start.StartCheck;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,10 +110,8 @@ final class ServeCommand implements Callable<Integer> {
    * might go unnoticed until a query runs or a message arrives.
    */
   private List<Finding> mistakes(Map<ConfigurableEnvironment, List<String>> folders) {
-    List<Path> dirs = Folders.in(List.of(project));
     List<Finding> findings =
-        new ArrayList<>(ProjectCheck.check(dirs, List.copyOf(folders.keySet())));
-    findings.addAll(ProjectCheck.sharedNames(dirs, true));
+        new ArrayList<>(Rules.ofProject(Project.inOneProcess(List.of(project), folders.keySet())));
     for (ConfigurableEnvironment settings : folders.keySet()) {
       Path dir = TopicSettings.folder(settings);
       List<Finding> own = StartCheck.inProject(settings, folders.get(settings));
@@ -122,7 +121,7 @@ final class ServeCommand implements Callable<Integer> {
       own.forEach(found ->
           findings.add(
               found.file().isEmpty()
-                  ? new Finding(dir + ": " + found.problem(), found.remedy())
+                  ? new Finding("", 0, dir + ": " + found.problem(), found.remedy(), found.rule())
                   : found));
     }
     return findings;

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.check.FolderCheck;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.DevServer;
 import io.twinbox.command.cli.FolderArguments;
@@ -13,17 +14,21 @@ import io.twinbox.command.test.RealEvent;
 import io.twinbox.command.test.Tables;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.command.test.TopicTests.Result;
+import io.twinbox.errors.Finding;
 import io.twinbox.files.Changes;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Project;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
 import picocli.CommandLine.Command;
@@ -113,7 +118,7 @@ final class TestCommand implements Callable<Integer> {
     DataSource server = database || local == null ? new Databases(environment).primary() : null;
     Changes changes = new Changes(roots);
     while (true) {
-      int exitCode = run(Folders.in(roots), server);
+      int exitCode = run(Project.in(roots), server);
       if (!watch) {
         return exitCode;
       }
@@ -123,11 +128,12 @@ final class TestCommand implements Callable<Integer> {
     }
   }
 
-  private int run(List<Path> folders, DataSource server) throws Exception {
+  private int run(Project project, DataSource server) throws Exception {
+    List<Path> folders = project.folders();
     PrintWriter out = spec.commandLine().getOut();
     Map<Path, List<Result>> all = new LinkedHashMap<>();
     for (Path folder : folders) {
-      List<Result> results = run(folder, server);
+      List<Result> results = run(project, folder, server);
       if (results.isEmpty() && !Folders.hasHandler(folder)) {
         continue;
       }
@@ -172,17 +178,30 @@ final class TestCommand implements Callable<Integer> {
     return settings.isEmpty() ? Map.of(GivenRows.NO_LOCAL_BIGQUERY, true) : settings;
   }
 
-  private List<Result> run(Path folder, DataSource server) throws Exception {
+  private List<Result> run(Project project, Path folder, DataSource server) throws Exception {
     boolean hasQuery = Folders.hasQuery(Folders.withQuery(folder));
     try {
-
-      return TopicTests.run(
-          folder,
-          () ->
-              server == null
-                  ? devServer.database(local, folder, remarks)
-                  : new Tables(server, folder),
-          local != null && hasQuery && !bigQuery ? localBigQuery() : Map.of());
+      // A consumer's tests also run its topic's query.
+      Path above = Folders.withQuery(folder);
+      List<String> mistakes =
+          Stream.of(folder, project.folders().contains(above) ? folder : above)
+              .distinct()
+              .flatMap(dir -> new FolderCheck(project, dir, _ -> {}).ofFiles().stream())
+              .map(Finding::toString)
+              .toList();
+      List<Result> results =
+          new ArrayList<>(
+              TopicTests.run(
+                  folder,
+                  () ->
+                      server == null
+                          ? devServer.database(local, folder, remarks)
+                          : new Tables(server, folder),
+                  local != null && hasQuery && !bigQuery ? localBigQuery() : Map.of()));
+      if (!mistakes.isEmpty()) {
+        results.addFirst(new Result(LOAD_TEST_NAME, mistakes));
+      }
+      return List.copyOf(results);
     } catch (Exception | LinkageError | StackOverflowError e) {
       return List.of(
           new Result(LOAD_TEST_NAME, List.of(FolderFailure.describe(folder, e, environment))));

@@ -106,7 +106,7 @@ public final class TopicSettings {
         .isEmpty();
   }
 
-  public static Environment with(Environment settings, Map<String, Object> others) {
+  public static ConfigurableEnvironment with(Environment settings, Map<String, Object> others) {
     MutablePropertySources sources =
         new MutablePropertySources(((ConfigurableEnvironment) settings).getPropertySources());
     sources.addFirst(new MapPropertySource("overrides " + sources.size(), others));

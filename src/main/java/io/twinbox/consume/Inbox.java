@@ -7,6 +7,7 @@ import io.twinbox.database.RestoreCheck;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.route.Booking;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -134,6 +135,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     if (delivery.call.response != null) {
       exchange.setVariable(IdempotentCaller.RESPONSE, delivery.call.response);
     }
+    Booking.expect(exchange, delivery.call.needsBooking);
     afterCommit(() -> restoreCheck.applied(key));
     return true;
   }

@@ -10,12 +10,17 @@ import org.apache.camel.LineNumberAware;
  * @param line counted from 1, or 0 if the mistake concerns the whole file
  * @param problem what is wrong, without a full stop
  * @param remedy what to write instead, as a sentence
+ * @param rule the name of the rule that has found it, or empty
  */
-public record Finding(String file, int line, String problem, String remedy) {
+public record Finding(String file, int line, String problem, String remedy, String rule) {
 
   public Finding {
     file = UriPath.unescape(file).replaceFirst("^file:", "");
     problem = UriPath.unescape(problem).replaceFirst("\\.$", "");
+  }
+
+  public Finding(String file, int line, String problem, String remedy) {
+    this(file, line, problem, remedy, "");
   }
 
   public Finding(String problem, String remedy) {
@@ -34,6 +39,14 @@ public record Finding(String file, int line, String problem, String remedy) {
   @Override
   public String toString() {
     String place = line > 0 ? file + ":" + line : file;
-    return "%s%s. %s".formatted(file.isEmpty() ? "" : place + ": ", problem, remedy);
+    // Further lines of a remedy are meant to be pasted, so the name ends the first one.
+    int end = (remedy + "\n").indexOf('\n');
+    return "%s%s. %s%s%s"
+        .formatted(
+            file.isEmpty() ? "" : place + ": ",
+            problem,
+            remedy.substring(0, end),
+            rule.isEmpty() ? "" : " [" + rule + "]",
+            remedy.substring(end));
   }
 }

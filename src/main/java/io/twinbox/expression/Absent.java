@@ -6,9 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.camel.Exchange;
+import org.apache.camel.util.StringHelper;
 
 /**
  * A value that a route has read, but that is missing or null.
@@ -29,10 +28,6 @@ public record Absent(String source, Reason reason) {
   }
 
   private static final String PROPERTY = "twinboxAbsent ";
-
-  private static final Pattern NAMED = Pattern.compile(PROPERTY + "(\\w+)\\.(.+)");
-
-  private static final String MENTION = "(?isU).*%s(s|As)?[.:\\[('\" ]+(%s(?![\\w-])|\\$).*";
 
   private static final String DEFERRED = "twinboxDeferred";
 
@@ -70,7 +65,7 @@ public record Absent(String source, Reason reason) {
   }
 
   public static boolean isIntended(String expression) {
-    return expression.contains("{optional(") || expression.contains("{null}");
+    return Expr.of(expression).has("optional", "null");
   }
 
   static boolean areCollected() {
@@ -113,27 +108,24 @@ public record Absent(String source, Reason reason) {
     return found;
   }
 
-  /**
-   * Returns why the headers, variables and properties that a function mentions are null. Any
-   * spelling counts, such as {@code header[a]} or {@code headerAs(a,long)}, and so does a name that
-   * another function computes.
-   */
-  static List<Absent> mentionedIn(String function, Exchange exchange) {
+  /** Returns why the headers, variables and properties that a function may read are null. */
+  static List<Absent> readBy(Expr function, Exchange exchange) {
     List<Absent> found = new ArrayList<>();
     for (Map.Entry<String, Object> property : exchange.getProperties().entrySet()) {
-      Matcher key = NAMED.matcher(property.getKey());
-      if (key.matches()
-          && property.getValue() instanceof Absent stored
-          && function.matches(MENTION.formatted(key.group(1), Pattern.quote(key.group(2))))
-          && read(key.group(1), key.group(2), exchange) == null) {
+      String kind = StringHelper.between(property.getKey(), PROPERTY, ".");
+      String name = StringHelper.after(property.getKey(), ".");
+      if (property.getValue() instanceof Absent stored
+          && function.all(Expr.Read.class).anyMatch(value -> value.mayRead(kind, name))
+          && read(kind, name, exchange) == null) {
         found.add(stored);
       }
     }
     return found;
   }
 
-  private static Object read(String kind, String name, Exchange exchange) {
+  static Object read(String kind, String name, Exchange exchange) {
     return switch (kind) {
+      case "body" -> exchange.getMessage().getBody();
       case "header" -> exchange.getMessage().getHeader(name);
       case "variable" -> exchange.getVariable(name);
       default -> exchange.getProperty(name);

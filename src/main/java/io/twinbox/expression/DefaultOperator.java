@@ -24,6 +24,10 @@ public final class DefaultOperator extends OtherExpression {
             : node);
   }
 
+  private SimpleNode lastOperand() {
+    return getLeft() instanceof OtherExpression chain ? chain.getRight() : getLeft();
+  }
+
   @Override
   public Expression createExpression(CamelContext camel, String text) {
     Expression left = getLeft().createExpression(camel, text);
@@ -41,7 +45,7 @@ public final class DefaultOperator extends OtherExpression {
         if (isZeroOrFalse && !String.valueOf(result).matches(same)) {
           throw new IllegalArgumentException(
               "`?:` would replace %3$s in %1$s by the default. To keep it, write ${iif(%1$s != null,%1$s,%2$s)}. To replace it, write ${iif(%1$s != null && %1$s != %3$s,%1$s,%2$s)}"
-                  .formatted(getLeft().toString().replaceFirst(".* \\?: ", ""), getRight(), value));
+                  .formatted(lastOperand(), getRight(), value));
         }
         return result;
       }

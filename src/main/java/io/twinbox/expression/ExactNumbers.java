@@ -1,6 +1,5 @@
 package io.twinbox.expression;
 
-import io.twinbox.route.camel.XPathValues;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Primitives;
 import java.lang.reflect.InvocationHandler;

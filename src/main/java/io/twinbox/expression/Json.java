@@ -70,7 +70,7 @@ public final class Json {
     String[] parts = strings(place.before());
     int last = parts.length - 1;
     if (last % 2 == 0) {
-      return oneValue(piece instanceof Value v ? v : new Value(piece.text(), "", "a value"), place);
+      return oneValue(piece instanceof Value v ? v : new Value(piece.text(), ""), place);
     }
     if (parts[last].endsWith("\\")) {
       throw new IllegalArgumentException(
@@ -101,7 +101,7 @@ public final class Json {
     if (!isAllowed) {
       throw new IllegalArgumentException(
           "In a JSON template, %s has no quotes around it, and is not one JSON value. If it is text, put it in quotes"
-              .formatted(value.source()));
+              .formatted(value.source().source()));
     }
     return text;
   }
@@ -116,10 +116,14 @@ public final class Json {
 
   /** Returns whether the value supplies the items of a JSON array, as 1,2 does in [1,2]. */
   private static boolean areItems(Value value, Place place) {
+    boolean isField =
+        value.source() instanceof Expr.Read read
+            && read.isField()
+            && !read.source().equals("${body}");
     boolean areObjects =
-        value.text().startsWith("{") && value.source().matches("(?s)\\$\\{body}|.*\\(.*");
+        value.text().startsWith("{") && !isField && !(value.source() instanceof Expr.Text);
     return place.before().stripTrailing().endsWith("[")
-        && (areObjects || value.source().startsWith("${join("))
+        && (areObjects || value.source().is("join"))
         && parse("[" + value.text().replaceFirst(",\\s*\\z", "") + "]").isArray();
   }
 

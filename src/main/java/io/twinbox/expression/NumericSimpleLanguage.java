@@ -4,8 +4,6 @@ import io.twinbox.errors.StartupException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
@@ -26,13 +24,6 @@ import org.apache.camel.language.simple.ast.SimpleNode;
  */
 public final class NumericSimpleLanguage extends SimpleLanguage {
 
-  /** Matches the Simple functions and ternary conditions that truncate decimals to integers. */
-  private static final Pattern WHOLE_NUMBERS =
-      Pattern.compile(
-          "\\$(?:simple)?\\{\\s*((?:abs|average|max|min|sum)(?=\\()|[^{}]*(?:[<>]|[!=]=\\s*[\\d-])[^{}]*\\s\\?(?=\\s))");
-
-  private static final Pattern TERNARY = Pattern.compile("\\s\\?\\s");
-
   public static void requireActive(CamelContext camel) {
     if (!(camel.resolveLanguage("simple") instanceof NumericSimpleLanguage)) {
       throw new StartupException(
@@ -43,46 +34,61 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
 
   /** Rejects functions that truncate decimals. */
   private static void requireDecimals(String text) {
-    Matcher inexact = WHOLE_NUMBERS.matcher(text);
-    if (inexact.find()) {
-      throw new IllegalArgumentException(
-          "`%s` would treat 100.75 as 100. Calculate in SQL, and compare in a `choice`"
-              .formatted(inexact.group(1)));
+    for (Expr function : Expr.of(text).all().toList()) {
+      // The rule misleading-expression reports the ternaries whose operands are in braces.
+      boolean rounds =
+          function.is("?")
+              ? Expr.of(function.parts().getFirst().source()) instanceof Expr.Text
+                  && function
+                      .parts()
+                      .getFirst()
+                      .all(Expr.Operation.class)
+                      .anyMatch(it -> it.comparesNumbers() && !it.source().endsWith("'"))
+              : function instanceof Expr.Call && function.is("abs", "average", "max", "min", "sum");
+      if (rounds) {
+        throw new IllegalArgumentException(
+            "`%s` would treat 100.75 as 100. Calculate in SQL, and compare in a `choice`"
+                .formatted(
+                    function instanceof Expr.Call call
+                        ? call.name()
+                        : function.parts().getFirst().source() + " ?"));
+      }
     }
   }
 
   @Override
   public Expression createExpression(String written) {
-    String text = Names.confine(written);
-    Brackets.requirePairs(text);
+    String text = Guards.inTemplate(written);
+    Brackets.requirePairs(written);
     requireDecimals(text);
     String expression = isStaticResource(text) ? loadResource(text) : text;
     if (isDynamicResource(text)) {
       return super.createExpression(text);
     }
     CamelContext camel = getCamelContext();
+    Expr tree = Expr.of(expression);
     Expression plain =
-        SimpleFunctions.areUsedIn(expression) || expression.contains("?:")
+        SimpleFunctions.areUsedIn(tree) || expression.contains("?:")
             ? new ExpressionParser(camel, expression).parseExpression()
             : super.createExpression(text);
-    if (!hasSimpleFunction(expression) && !Html.is(expression)) {
+    if (tree instanceof Expr.Text && !Html.is(expression)) {
       return plain;
     }
     Template template = new Template(camel, expression, plain);
-    return TERNARY.matcher(expression).find() ? withOneReading(template, expression) : template;
+    return tree.has("?") ? withOneReading(template, tree) : template;
   }
 
   /** Camel evaluates the condition of a ternary itself, without {@link #createPredicate}. */
-  private Expression withOneReading(Template template, String text) {
+  private Expression withOneReading(Template template, Expr tree) {
     // The placeholders after an init block need its variables, so they cannot be tried alone.
-    List<String> parts =
-        text.contains("$init{") ? List.of(text) : Template.functions(getCamelContext(), text);
-    List<String> ternaries = parts.stream().filter(TERNARY.asPredicate()).toList();
+    List<Expr> parts = tree.source().contains("$init{") ? List.of(tree) : tree.pieces();
+    List<Expr> ternaries = parts.stream().filter(part -> part.has("?")).toList();
     return Texts.wrap(
         template,
         exchange -> {
-          for (String ternary : ternaries) {
-            UnmatchedXPaths.requireOneReading(ternary, exchange, it -> textOf(ternary, it));
+          for (Expr ternary : ternaries) {
+            UnmatchedXPaths.requireOneReading(
+                ternary, exchange, it -> textOf(ternary.source(), it));
           }
           return template.evaluate(exchange, Object.class);
         });
@@ -96,14 +102,22 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
 
   @Override
   public Predicate createPredicate(String written) {
-    String text = Names.confine(written);
-    Brackets.requirePairs(text);
-    requireDecimals(text);
-    if (isDynamicResource(text)) {
-      return super.createPredicate(text);
+    Brackets.requirePairs(written);
+    requireDecimals(written);
+    if (isDynamicResource(written)) {
+      return super.createPredicate(Guards.inTemplate(written));
     }
-    String condition = isStaticResource(text) ? loadResource(text) : text;
-    Predicate predicate = new Parser(getCamelContext(), condition).parsePredicate();
+    String text = isStaticResource(written) ? loadResource(written) : written;
+    Expr condition = Expr.condition(text);
+    String guarded = Guards.inCondition(text);
+    SimpleFunctions functions =
+        guarded.equals(text.strip()) ? null : new SimpleFunctions(getCamelContext());
+    // Parse the text as it is written first, so that an error quotes that.
+    Predicate plain = new Parser(getCamelContext(), text, null).parsePredicate();
+    Predicate predicate =
+        functions == null
+            ? plain
+            : new Parser(getCamelContext(), guarded, functions).parsePredicate();
     return new Predicate() {
       @Override
       public void init(CamelContext camel) {
@@ -120,15 +134,15 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
 
       @Override
       public String toString() {
-        return predicate.toString();
+        return plain.toString();
       }
     };
   }
 
   private static final class Parser extends SimplePredicateParser {
 
-    Parser(CamelContext camel, String condition) {
-      super(camel, condition, true, null);
+    Parser(CamelContext camel, String condition, SimpleFunctions functions) {
+      super(camel, condition, true, functions);
     }
 
     @Override

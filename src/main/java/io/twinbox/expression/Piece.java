@@ -41,13 +41,18 @@ sealed interface Piece {
   }
 
   /** An untrusted value to escape, such as a message field, with its expression for error texts. */
-  record Value(String text, Object object, String source) implements Piece {
+  record Value(String text, Object object, Expr source) implements Piece {
+
+    Value(String text, Object object) {
+      this(text, object, new Expr.Text("a value"));
+    }
 
     /** Numbers with a larger exponent are not written out in full, as they could fill the heap. */
     private static final int MAX_SCALE = 100;
 
     @Override
     public String readable() {
+      Texts.requireText(object, source.source());
       return object instanceof BigDecimal number && Math.abs((long) number.scale()) < MAX_SCALE
           ? number.toPlainString()
           : text;
@@ -59,7 +64,7 @@ sealed interface Piece {
      */
     @Override
     public String outline() {
-      return text.isEmpty() && !source.replace("${optional(", "").startsWith("${body") ? "" : "_";
+      return text.isEmpty() && !source.reads().contains("body") ? "" : "_";
     }
   }
 

@@ -30,18 +30,11 @@ final class SimpleComparison extends BinaryExpression {
   private static final Pattern TOO_MANY_DIGITS =
       Pattern.compile("[+-]?[\\p{Nd}.]{%d}".formatted(MAX_DIGITS + 1));
 
-  private static final Pattern WHOLE_NUMBER = Pattern.compile("\\$\\{(int|integer|long):");
   private static final Pattern PLAIN_NUMBER = Pattern.compile("[+-]?\\d+(\\.\\d+)?");
   private static final Pattern TIME =
       Pattern.compile("[\\d-]{10}T[\\d:]{8}(\\.\\d{1,9})?(Z|[+-]\\d\\d:\\d\\d)");
   private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
   private static final Pattern NEGATIVE = Pattern.compile("-[\\d.]+");
-
-  /**
-   * Matches a top-level field of the body. Conditions read such a field directly, because Camel
-   * would parse the field's path again for each message.
-   */
-  private static final Pattern FIELD = Pattern.compile("\\$\\{body\\[([a-zA-Z_]\\w*)]}");
 
   SimpleComparison(SimpleToken operator) {
     super(operator);
@@ -53,8 +46,14 @@ final class SimpleComparison extends BinaryExpression {
       return super.createExpression(camel, condition);
     }
     Expression left = getLeft().createExpression(camel, condition);
-    Matcher path = FIELD.matcher(getLeft().toString());
-    String field = path.matches() ? path.group(1) : null;
+    // Read a top-level field directly, because Camel would parse its path again for each message.
+    String field =
+        Expr.of(getLeft().toString()) instanceof Expr.Read read
+                && read.root().equals("body")
+                && read.isField()
+                && read.path().size() == 1
+            ? read.keys().getFirst()
+            : null;
     Expression right = rightOperand(camel, condition);
     return new ExpressionAdapter() {
       @Override
@@ -80,7 +79,7 @@ final class SimpleComparison extends BinaryExpression {
 
   /** Fails if plain Camel, which reads null as 0 after `long:`, would take another branch. */
   private void requireOneReadingOfNull(Exchange exchange, Object right, boolean result) {
-    if (WHOLE_NUMBER.matcher(getLeft().toString()).lookingAt()
+    if (Expr.of(getLeft().toString()).is("int", "integer", "long")
         && result != isSatisfied(exchange, 0, getOperator(), right)) {
       throw new IllegalArgumentException(
           "%s is missing or null, and could be meant to count as `0`. If so, give it a default with ?:. Otherwise, compare the plain value with null first"

@@ -1,18 +1,18 @@
 package io.twinbox.expression;
 
+import static java.util.Map.entry;
+
 import com.google.common.collect.ForwardingMap;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Expression;
 import org.apache.camel.language.simple.CollectionExpressionBuilder;
-import org.apache.camel.support.LanguageSupport;
-import org.apache.camel.util.StringQuoteHelper;
+import org.apache.camel.util.StringHelper;
 
 /**
  * Adds the functions {@code minorUnits}, {@code html}, {@code xml} and {@code optional} to Camel's
@@ -24,19 +24,26 @@ import org.apache.camel.util.StringQuoteHelper;
  */
 public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
-  private static final String NAMES =
-      "(map|list|minorUnits|html|xml|optional|"
-          + Names.SETTING_PART
-          + "|"
-          + Names.FILE_PART
-          + ")\\(";
-  private static final Pattern USE = Pattern.compile("\\{" + NAMES);
-  private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
-
-  /** Characters to mask in a nested function call, so that the call stays a single argument. */
-  private static final String SEPARATORS = ",'\"";
-
-  private static final String MASKS = "\1\2\3";
+  /**
+   * Creates each function from the texts of its arguments. {@link Guards} inserts the last three.
+   */
+  private static final Map<String, BiFunction<SimpleFunctions, String[], Expression>> FUNCTIONS =
+      Map.ofEntries(
+          entry("list", SimpleFunctions::list),
+          entry("map", SimpleFunctions::map),
+          entry("minorUnits", SimpleFunctions::minorUnits),
+          entry("html", (it, text) -> it.markup(text, Format.HTML)),
+          entry("xml", (it, text) -> it.markup(text, Format.XML)),
+          entry(
+              "optional",
+              (it, field) ->
+                  Texts.afterwards(
+                      it.optional(String.join(",", field)),
+                      (texts, value) -> texts.allowNulls(value, true))),
+          entry(
+              "settingPart", (it, value) -> it.ofValue(value, String.class, Guards::inSettingName)),
+          entry("filePart", (it, value) -> it.ofValue(value, String.class, Guards::inFileName)),
+          entry("isSet", (it, value) -> it.ofValue(value, Object.class, Guards::withOneReading)));
 
   private final Map<String, Expression> functions = new ConcurrentHashMap<>();
   private final CamelContext camel;
@@ -45,8 +52,8 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
     this.camel = camel;
   }
 
-  public static boolean areUsedIn(String text) {
-    return USE.matcher(text).find();
+  static boolean areUsedIn(Expr expression) {
+    return expression.has(FUNCTIONS.keySet().toArray(String[]::new));
   }
 
   @Override
@@ -60,60 +67,60 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
     if (function != null) {
       return function;
     }
-    Matcher call = CALL.matcher(text.toString());
-    if (call.matches()) {
-      function = create(call.group(1), arguments(call.group(2)));
+    String call = text.toString();
+    String name = StringHelper.before(call, "(", "");
+    if (FUNCTIONS.containsKey(name) && call.endsWith(")") && !call.equals(name + "()")) {
+      String inside = call.substring(name.length() + 1, call.length() - 1);
+      function = FUNCTIONS.get(name).apply(this, ExprReader.split(inside));
       function.init(camel);
-      functions.put(call.group(), function);
+      functions.put(call, function);
     }
     return function;
   }
 
-  private Expression create(String name, String[] arguments) {
-    if (name.equals("list")) {
-      return Texts.afterwards(
-          CollectionExpressionBuilder.listExpression(arguments),
-          (texts, list) -> texts.allowNulls(list, false));
+  private Expression list(String[] items) {
+    return Texts.afterwards(
+        CollectionExpressionBuilder.listExpression(items),
+        (texts, list) -> texts.allowNulls(list, false));
+  }
+
+  private Expression map(String[] entries) {
+    if (entries.length % 2 != 0) {
+      throw new IllegalArgumentException("`map` needs a value for each name");
     }
-    if (name.matches("html|xml")) {
-      Expression text = argument(String.join(",", arguments));
-      return Texts.afterwards(
-          Texts.wrap(text, exchange -> Objects.toString(text.evaluate(exchange, String.class), "")),
-          (texts, markup) ->
-              texts.trusted((String) markup, name.equals("xml") ? Format.XML : Format.HTML));
-    }
-    if (name.equals("optional")) {
-      return Texts.afterwards(
-          optional(String.join(",", arguments)), (texts, value) -> texts.allowNulls(value, true));
-    }
-    if (name.equals(Names.SETTING_PART) || name.equals(Names.FILE_PART)) {
-      Expression value = argument(String.join(",", arguments));
-      return Texts.wrap(
-          value, exchange -> Names.asPart(name, value.evaluate(exchange, String.class)));
-    }
-    if (name.equals("map")) {
-      if (arguments.length % 2 != 0) {
-        throw new IllegalArgumentException("`map` needs a value for each name");
-      }
-      return Texts.afterwards(
-          CollectionExpressionBuilder.mapExpression(arguments),
-          (texts, map) -> texts.allowNulls(texts.readable(map), false));
-    }
+    return Texts.afterwards(
+        CollectionExpressionBuilder.mapExpression(entries),
+        (texts, map) -> texts.allowNulls(texts.readable(map), false));
+  }
+
+  private Expression markup(String[] arguments, Format format) {
+    Expression text = argument(String.join(",", arguments));
+    return Texts.afterwards(
+        Texts.wrap(text, exchange -> Objects.toString(text.evaluate(exchange, String.class), "")),
+        (texts, markup) -> texts.trusted((String) markup, format));
+  }
+
+  private Expression minorUnits(String[] arguments) {
     if (arguments.length < 2) {
       throw new IllegalArgumentException(
           "`minorUnits` needs an amount and a currency: ${minorUnits(${body[total]}, EUR)}");
     }
-    boolean isOptional = arguments[0].startsWith("${optional(");
     return new MinorUnits(
         argument(arguments[0]),
         argument(arguments[1]),
         List.of(arguments).subList(2, arguments.length),
-        isOptional);
+        Expr.of(arguments[0]).is("optional"));
+  }
+
+  /** Creates a function of one value, which may be null. */
+  private <T> Expression ofValue(String[] arguments, Class<T> type, Function<T, Object> function) {
+    Expression value = argument(String.join(",", arguments));
+    return Texts.wrap(value, exchange -> function.apply(value.evaluate(exchange, type)));
   }
 
   private Expression optional(String text) {
-    Field field = Field.of(camel, text);
-    if (!LanguageSupport.hasSimpleFunction(text)) {
+    Field field = Field.of(Expr.of(text).pieces().getFirst());
+    if (Expr.of(text) instanceof Expr.Text) {
       throw new IllegalArgumentException("`optional` needs a field: ${optional(${body[note]})}");
     }
     Expression value = argument(text);
@@ -132,22 +139,5 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
     Expression argument = camel.resolveLanguage("simple").createExpression(text);
     argument.init(camel);
     return argument;
-  }
-
-  private static String[] arguments(String text) {
-    char[] masked = text.toCharArray();
-    int depth = 0;
-    for (int i = 0; i < masked.length; i++) {
-      if (text.startsWith("${", i)) {
-        depth++;
-      } else if (depth > 0 && masked[i] == '}') {
-        depth--;
-      } else if (depth > 0 && SEPARATORS.indexOf(masked[i]) >= 0) {
-        masked[i] = MASKS.charAt(SEPARATORS.indexOf(masked[i]));
-      }
-    }
-    return Arrays.stream(StringQuoteHelper.splitSafeQuote(new String(masked), ',', true, false))
-        .map(argument -> argument.replace('\1', ',').replace('\2', '\'').replace('\3', '"'))
-        .toArray(String[]::new);
   }
 }

@@ -7,6 +7,7 @@ import io.twinbox.expression.Piece.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -15,7 +16,6 @@ import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.TypeConverter;
 import org.apache.camel.language.simple.ast.LiteralNode;
-import org.apache.camel.language.simple.ast.OtherExpression;
 import org.apache.camel.language.simple.ast.SimpleNode;
 import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.support.builder.ExpressionBuilder;
@@ -29,52 +29,19 @@ import org.apache.camel.util.ObjectHelper;
 public final class Template extends ExpressionAdapter {
 
   /**
-   * Matches a function whose result comes from the route or its settings, up to the end of its
-   * name.
-   */
-  private static final Pattern SETTING =
-      Pattern.compile(
-          "\\$\\{(properties:|env[.:]|sys(env)?[.:]|headers?[.:\\[]CamelHttp)(%s|[^{}:])*+"
-              .formatted(Names.FUNCTION));
-
-  /**
-   * Matches a function that reads an environment variable. Camel bypasses {@link Secrets} for such
-   * a function, so this class has to strip the value's trailing line break.
-   */
-  private static final Pattern VARIABLE = Pattern.compile("\\$\\{(sys)?env[.:]");
-
-  private static final Pattern ENCODER =
-      Pattern.compile(
-          "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
-
-  private static final Pattern READS_ALL_HEADERS =
-      Pattern.compile("\\bbean:|^\\$\\{[\\w.]*[hH]eaders(\\(\\))?}");
-
-  /** Matches a test, a default or `optional`. The function's other arguments report themselves. */
-  private static final Pattern ALLOWS_NULL =
-      Pattern.compile("\\{(optional|iif|not|isEmpty)\\(| \\?:? ");
-
-  /**
    * A part of the template. If it tests a value, as `?:` does, that value may be absent.
    *
-   * @param isSetting whether every value that it can have is a setting or the route's own text
-   * @param preferred the left side of `?:`, or null
+   * @param givesSetting whether its value is a setting or the route's own text
    */
   private record Node(
-      String source,
-      Expression expression,
-      boolean isLiteral,
-      boolean isSetting,
-      boolean testsValues,
-      Field field,
-      Node preferred) {
+      Expr tree, Expression expression, Predicate<Exchange> givesSetting, Field field) {
 
-    /** Trust follows the value, so a setting does not pass it on to its default. */
-    boolean givesSetting(Exchange exchange) {
-      return isSetting
-          || (preferred != null
-              && preferred.givesSetting(exchange)
-              && ObjectHelper.isNotEmpty(preferred.expression.evaluate(exchange, Object.class)));
+    boolean isLiteral() {
+      return tree instanceof Expr.Text;
+    }
+
+    boolean testsValues() {
+      return tree.is("?:", "isEmpty");
     }
 
     void reportAbsentField(Exchange exchange) {
@@ -86,11 +53,12 @@ public final class Template extends ExpressionAdapter {
 
     /** A function can hide a null header in its result, as `boolean:` does by returning false. */
     void reportNullHeaders(Exchange exchange) {
-      if (READS_ALL_HEADERS.matcher(source).find()) {
+      if (tree.has("bean", "getHeaders", "headers") || tree.reads().contains("header.")) {
         Absent.inHeaders(exchange, name -> true).forEach(Absent::report);
       }
-      if (!ALLOWS_NULL.matcher(source).find()) {
-        Absent.mentionedIn(source, exchange).forEach(Absent::report);
+      // After a test, a default or `optional`, the function's other arguments report themselves.
+      if (!tree.has("optional", "iif", "not", "isEmpty", "?", "?:")) {
+        Absent.readBy(tree, exchange).forEach(Absent::report);
       }
     }
 
@@ -98,17 +66,20 @@ public final class Template extends ExpressionAdapter {
       Supplier<Object> evaluation = () -> expression.evaluate(exchange, Object.class);
       Object value =
           Absent.explainNull(
-              source,
+              tree.source(),
               () -> {
                 reportAbsentField(exchange);
-                return testsValues ? Absent.allowedIn(evaluation) : evaluation.get();
+                return testsValues() ? Absent.allowedIn(evaluation) : evaluation.get();
               });
-      if (!isLiteral && Absent.areCollected() && Absent.deferred(exchange) != null) {
+      if (!isLiteral() && Absent.areCollected() && Absent.deferred(exchange) != null) {
         reportNullHeaders(exchange);
       }
       return value;
     }
   }
+
+  private static final Pattern ENCODER =
+      Pattern.compile("(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(");
 
   private final Expression outsideCalls;
   private final Supplier<Parser> parsed;
@@ -116,15 +87,6 @@ public final class Template extends ExpressionAdapter {
   public Template(CamelContext camel, String text, Expression outsideCalls) {
     this.outsideCalls = outsideCalls;
     this.parsed = Suppliers.memoize(() -> new Parser(camel, text));
-  }
-
-  /** Returns a template's top-level placeholders as written, except those for settings. */
-  public static List<String> functions(CamelContext camel, String text) {
-    Parser parser = new Parser(camel, text);
-    return parser.parts.stream()
-        .filter(n -> !n.isLiteral && !n.isSetting)
-        .map(Node::source)
-        .toList();
   }
 
   @Override
@@ -148,7 +110,7 @@ public final class Template extends ExpressionAdapter {
     Object result;
     if (texts == null) {
       result = evaluateEachPart(nodes, exchange);
-    } else if (nodes.size() == 1 && !nodes.get(0).isLiteral) {
+    } else if (nodes.size() == 1 && !nodes.get(0).isLiteral()) {
       result = value(nodes.get(0), exchange);
     } else {
       result = texts.join(nodes.stream().map(node -> piece(node, exchange)).toList());
@@ -186,37 +148,45 @@ public final class Template extends ExpressionAdapter {
 
   private static Object value(Node node, Exchange exchange) {
     Object value = node.evaluate(exchange);
+    // Camel bypasses Secrets for the environment, so the trailing line break is still there.
     if (value instanceof String text
-        && VARIABLE.matcher(node.source).lookingAt()
+        && beginsWithVariable(node.tree)
         && !Texts.of(exchange).buildsKey()) {
       value = Secrets.withoutLineBreak(text);
     }
-    if (ENCODER.matcher(node.source).matches()) {
+    if (node.tree.is("bean")
+        && ENCODER.matcher(node.tree.parts().getFirst().source()).lookingAt()) {
       return Texts.of(exchange).encoded(value);
     }
     // Do not escape text that the route's author has supplied. That is a setting, or a string that
     // is quoted in the expression itself, such as 'a' in `condition ? 'a' : 'b'`.
     boolean isOwn =
-        node.givesSetting(exchange)
-            || (value instanceof String text && node.source.contains("'" + text + "'"));
+        node.givesSetting.test(exchange)
+            || (value instanceof String text && node.tree.source().contains("'" + text + "'"));
     return isOwn ? Texts.of(exchange).own(value) : value;
+  }
+
+  private static boolean beginsWithVariable(Expr tree) {
+    return tree.is("?:", "~>")
+        ? beginsWithVariable(tree.parts().getFirst())
+        : tree instanceof Expr.Setting setting && setting.kind().endsWith("env");
   }
 
   private static Piece piece(Node node, Exchange exchange) {
     Texts texts = Texts.of(exchange);
     Object value =
-        node.isLiteral ? node.expression.evaluate(exchange, Object.class) : value(node, exchange);
+        node.isLiteral() ? node.expression.evaluate(exchange, Object.class) : value(node, exchange);
     String text = exchange.getContext().getTypeConverter().convertTo(String.class, exchange, value);
-    if (node.isLiteral || node.givesSetting(exchange)) {
+    if (node.givesSetting.test(exchange)) {
       return new Own(Objects.toString(text, ""));
     }
     if (value instanceof List<?> items && items.stream().allMatch(texts::isJson)) {
       String array = List.copyOf(items).toString();
-      return new Value(array, array, node.source);
+      return new Value(array, array, node.tree);
     }
     Object object = value instanceof Number && texts.buildsKey() ? text : value;
     return Objects.requireNonNullElseGet(
-        texts.find(value), () -> new Value(Objects.toString(text, ""), object, node.source));
+        texts.find(value), () -> new Value(Objects.toString(text, ""), object, node.tree));
   }
 
   private static final class Parser extends ExpressionParser {
@@ -239,17 +209,21 @@ public final class Template extends ExpressionAdapter {
     private Node part(SimpleNode node) {
       Expression part = node.createExpression(camelContext, expression);
       part.init(camelContext);
-      String source = node.toString();
-      return new Node(
-          source,
-          part,
-          node instanceof LiteralNode,
-          SETTING.matcher(source).lookingAt()
-              && !SETTING.matcher(source).replaceAll("").contains("{")
-              && !source.contains(" ? "),
-          node instanceof OtherExpression || source.startsWith("${isEmpty("),
-          Field.of(camelContext, source),
-          node instanceof DefaultOperator choice ? part(choice.getLeft()) : null);
+      Expr tree =
+          node instanceof LiteralNode ? new Expr.Text(node.toString()) : Expr.of(node.toString());
+      return new Node(tree, part, trust(node, tree), Field.of(tree));
+    }
+
+    /** Trust follows the value, so a setting does not pass it on to a default from the message. */
+    private Predicate<Exchange> trust(SimpleNode node, Expr tree) {
+      if (tree.isTrusted()) {
+        return _ -> true;
+      } else if (node instanceof DefaultOperator choice) {
+        Node preferred = part(choice.getLeft());
+        return preferred.givesSetting.and(exchange ->
+            ObjectHelper.isNotEmpty(preferred.expression.evaluate(exchange, Object.class)));
+      }
+      return _ -> false;
     }
   }
 }

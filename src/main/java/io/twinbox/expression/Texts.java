@@ -172,6 +172,25 @@ public final class Texts {
     return remember(Html.isWhole(outline) ? Format.HTML.write(pieces) : new Draft(pieces));
   }
 
+  /** Throws if a value is an object, which would be sent as {street=Main 1, city=Bonn}. */
+  static void requireText(Object value, String name) {
+    switch (value) {
+      case Map<?, ?> _ ->
+          throw new IllegalArgumentException(
+              "The request was not sent, because %s is an object, and text is needed there. Insert its fields one by one. In JSON, leave out the quotes around it. To keep it for later steps, use a variable"
+                  .formatted(name));
+      case Collection<?> items -> items.forEach(item -> requireText(item, name));
+      case Draft draft -> requireText(draft.pieces(), name);
+      case Value inserted -> requireText(inserted.object(), name);
+      case null, default -> {}
+    }
+  }
+
+  /** Throws if a header is an object, or a template into which one was inserted. */
+  public void requireTextIn(String header, Object value) {
+    requireText(value instanceof String ? find(value) : value, "the header " + header);
+  }
+
   /** Returns whether an inserted value decides the host of this URL, which may be null. */
   public boolean choosesHost(Object url) {
     Piece piece = find(url);
@@ -201,7 +220,7 @@ public final class Texts {
     if (!(value instanceof String text)) {
       return value;
     }
-    Piece piece = known.getOrDefault(text, new Value(text, text, "a value"));
+    Piece piece = known.getOrDefault(text, new Value(text, text));
     return remember(new Draft(List.of(piece)));
   }
 

@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.util.StringHelper;
@@ -39,7 +38,7 @@ public record UnmatchedXPaths(Set<String> targets) {
 
   /** Fails if plain Camel would take another branch, unless the condition tests for null. */
   static void requireOneReading(
-      String condition, Exchange exchange, Function<Exchange, Object> evaluation) {
+      Expr condition, Exchange exchange, Function<Exchange, Object> evaluation) {
     if (in(exchange).isEmpty()) {
       return;
     }
@@ -53,13 +52,20 @@ public record UnmatchedXPaths(Set<String> targets) {
     }
   }
 
-  private static boolean readsUnguarded(String condition, String target) {
-    String kind = StringHelper.before(target, ".", "").replace("exchangeProperty", "propert");
-    String name = "(?U)\\b" + Pattern.quote(StringHelper.after(target, ".", target));
-    return condition.matches("(?isU).*%s\\b.*".formatted(name))
-        && !condition.matches(
-            "(?isU).*%s\\w*\\W+%s(,\\s*[\\w.]+)?\\W*\\s[!=]=\\s*(null|true|false)\\b.*"
-                .formatted(kind, name));
+  private static boolean readsUnguarded(Expr condition, String target) {
+    return reads(condition, target)
+        && condition
+            .all()
+            .filter(test -> test.is("==", "!=") && reads(test.parts().getFirst(), target))
+            .noneMatch(
+                test -> Set.of("null", "true", "false").contains(test.parts().getLast().source()));
+  }
+
+  private static boolean reads(Expr value, String target) {
+    String kind = StringHelper.before(target, ".", target);
+    return value
+        .all(Expr.Read.class)
+        .anyMatch(it -> it.mayRead(kind, StringHelper.after(target, ".", "")));
   }
 
   private static Set<String> in(Exchange exchange) {

@@ -68,6 +68,7 @@ final class Url {
       throw new IllegalArgumentException(
           "A value in the request's path is missing, empty or only dots, which would change the path");
     }
+    Texts.requireText(value, "a value in the path");
     return SEGMENT.escape(value.text());
   }
 

@@ -4,7 +4,6 @@ import com.google.common.xml.XmlEscapers;
 import io.twinbox.expression.Format.Place;
 import io.twinbox.expression.Piece.Value;
 import java.nio.charset.Charset;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -83,16 +82,11 @@ public final class Xml {
   static String escape(Piece piece, Place place) {
     String value = piece.readable();
     Position position = position(place.before());
-    if (piece instanceof Value v && v.object() instanceof Map) {
-      throw new IllegalArgumentException(
-          "In an XML template, %s is an object. Insert its fields one by one"
-              .formatted(v.source()));
-    }
     if (FORBIDDEN.matcher(value).find()
         || (position == Position.TAG && !value.matches("[\\p{L}\\w:.-]*"))) {
       throw new IllegalArgumentException(
           "In an XML template, %s has a character that XML does not allow there"
-              .formatted(piece instanceof Value v ? v.source() : "a value"));
+              .formatted(piece instanceof Value v ? v.source().source() : "a value"));
     }
     // A parser would read a carriage return as a line feed.
     return switch (position) {

@@ -71,7 +71,7 @@ public final class SqlText {
   }
 
   /** Returns the offsets at which comments contain the phrase, in upper or lower case. */
-  public List<Integer> commentsWith(String phrase) {
+  List<Integer> commentsWith(String phrase) {
     return IntStream.range(0, sql.length())
         .filter(i ->
             uncommented.charAt(i) == ' ' && sql.regionMatches(true, i, phrase, 0, phrase.length()))

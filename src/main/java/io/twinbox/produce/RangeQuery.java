@@ -1,6 +1,7 @@
 package io.twinbox.produce;
 
 import com.google.cloud.bigquery.QueryJobConfiguration;
+import io.twinbox.check.Rules;
 import io.twinbox.errors.StartupException;
 import java.nio.file.Path;
 import java.sql.Timestamp;
@@ -52,7 +53,7 @@ public final class RangeQuery {
     cost.accept(0L);
     long maxBytesBilled = (Long) range.get("max_bytes_billed");
     // The file may have changed since the start, and preview has no start.
-    StartupException.throwIfAny(TopicQuery.check(file, settings));
+    StartupException.throwIfAny(Rules.ofQuery(file, settings));
     TopicQuery query = TopicQuery.read(file, settings);
     QueryJobConfiguration.Builder rows =
         query

@@ -8,11 +8,8 @@ import com.google.cloud.bigquery.QueryParameterValue;
 import com.google.cloud.bigquery.StandardSQLTypeName;
 import com.google.common.base.Joiner;
 import io.twinbox.config.QueryText;
-import io.twinbox.errors.Finding;
-import io.twinbox.errors.StartupException;
-import io.twinbox.files.Invisible;
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.query.QueryCheck;
+import io.twinbox.produce.query.QueryModel;
 import io.twinbox.produce.query.SingleSelectCheck;
 import io.twinbox.produce.query.Token;
 import java.nio.file.Path;
@@ -21,8 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.springframework.core.env.Environment;
 
 /** Loads a topic's {@code query.sql}, and validates its time range filter and its columns. */
@@ -36,14 +31,6 @@ public final class TopicQuery {
           "ordering_key", List.of(StandardSQLTypeName.STRING),
           "topic_name", List.of(StandardSQLTypeName.STRING),
           "watermark", List.of(StandardSQLTypeName.TIMESTAMP));
-
-  private static final Map<String, Pattern> TIME_RANGE =
-      Map.of("@since", parameter("since"), "@until", parameter("until"));
-
-  private static final Pattern ORDERED =
-      Pattern.compile("\\bordering_key\\b", Pattern.CASE_INSENSITIVE);
-  private static final Pattern ORDER =
-      Pattern.compile("\\bORDER\\s+BY\\b", Pattern.CASE_INSENSITIVE);
 
   private final Path path;
   private final String file;
@@ -59,79 +46,11 @@ public final class TopicQuery {
     this.sql = new SqlText(text, SqlText.Dialect.BIGQUERY);
   }
 
-  private static Pattern parameter(String name) {
-    return Pattern.compile("(?<!@)@\\s*`?" + name + "\\b", Pattern.CASE_INSENSITIVE);
-  }
-
   /** Reads the query, and throws if it lacks a time range filter or has invisible characters. */
   public static TopicQuery read(Path file, Environment settings) {
     TopicQuery query = new TopicQuery(file, settings);
-    String code = query.sql.code();
-    String missing =
-        TIME_RANGE.keySet().stream()
-            .filter(name -> !TIME_RANGE.get(name).matcher(code).find())
-            .sorted()
-            .collect(Collectors.joining(" and "));
-    if (!missing.isEmpty()) {
-      query.assertSingleSelect();
-      throw new StartupException(
-          file,
-          1,
-          "the query does not filter by %s, so each run would read and bill rows outside its time range"
-              .formatted(missing),
-          "Add a condition such as updated_at >= @since AND updated_at < @until.");
-    }
-    // BigQuery accepts all Unicode spaces, so look only for other invisible characters.
-    int invisible = Invisible.find(code.replaceAll("\\p{Zs}", " "));
-    if (invisible >= 0) {
-      throw new StartupException(
-          file,
-          query.sql.line(invisible),
-          "BigQuery cannot read " + Invisible.name(code.charAt(invisible)),
-          "Remove it.");
-    }
+    QueryModel.requireTimeRange(file, query.sql);
     return query;
-  }
-
-  public static List<Finding> check(Path file, Environment settings) {
-    try {
-      TopicQuery query = read(file, settings);
-      query.assertSingleSelect();
-      List<Finding> mistakes = new ArrayList<>(QueryCheck.in(file.toString(), query.sql));
-      String code = query.sql.code();
-      if (ORDERED.matcher(code).find() && !ORDER.matcher(outermost(code)).find()) {
-        mistakes.add(
-            new Finding(
-                file.toString(),
-                1,
-                "the query has an ordering_key, but BigQuery returns rows in any order",
-                "End it with ORDER BY. One in a subquery or in OVER (...) does not order the result."));
-      }
-      return mistakes;
-    } catch (StartupException e) {
-      return e.findings();
-    }
-  }
-
-  private void assertSingleSelect() {
-    SingleSelectCheck.in(path, text)
-        .ifPresent(script -> {
-          throw new StartupException(script);
-        });
-  }
-
-  private static String outermost(String code) {
-    StringBuilder outside = new StringBuilder();
-    int depth = 0;
-    for (int i = 0; i < code.length(); i++) {
-      char c = code.charAt(i);
-      depth += c == '(' ? 1 : c == ')' ? -1 : 0;
-      outside.append(depth > 0 || c == ')' || c == ';' ? ' ' : c);
-    }
-    int open = code.indexOf('(');
-    int close = code.lastIndexOf(')');
-    boolean allInParentheses = outside.toString().isBlank() && 0 <= open && open < close;
-    return allInParentheses ? outermost(code.substring(open + 1, close)) : outside.toString();
   }
 
   public QueryJobConfiguration.Builder rows(Instant since, Instant until) {
@@ -147,7 +66,7 @@ public final class TopicQuery {
   }
 
   public String select() {
-    assertSingleSelect();
+    QueryModel.requireSingleSelect(path, sql);
     return sql.withoutEnd();
   }
 

@@ -2,7 +2,9 @@ package io.twinbox.route;
 
 import static io.twinbox.errors.StartupException.require;
 
+import com.google.common.primitives.Ints;
 import io.twinbox.errors.Finding;
+import io.twinbox.expression.Expr;
 import io.twinbox.pubsub.Messages;
 import io.twinbox.route.camel.Steps;
 import java.io.IOException;
@@ -38,10 +40,6 @@ final class AddedStepCheck {
 
   private static final Pattern RETURNS_NO_ROWS =
       Pattern.compile("(?isU)\\s*(INSERT|UPDATE|DELETE|MERGE)\\b(?!.*\\bRETURNING\\b).*");
-
-  /** Matches a field of the body, and captures its name. */
-  private static final Pattern FIELD =
-      Pattern.compile("\\{(?:\\w+:)?body(?:\\[\\d+])?\\??\\[['\"]?(?!\\d+])([^\\]'\"]+)");
 
   /** The fields that the bodies of the routes produce and publish have at some step. */
   private static final Map<EditableRoute, String> OWN_FIELDS =
@@ -180,11 +178,13 @@ final class AddedStepCheck {
     boolean isPayload = isBefore(step, "consume-attempt") || isBefore(step, "apply-handle");
     boolean isBatch = isBefore(step, "publish-send") && !isBefore(step, "publish-read");
     boolean isOwn = !route.routeSet.equals("consume");
-    if (FIELD
-        .matcher(text)
-        .results()
-        .anyMatch(field ->
-            isPayload || isBatch || (isOwn && !field.group(1).matches(OWN_FIELDS.get(route))))) {
+    Expr tree = Expr.of(text);
+    List<Expr.Read> ofBody =
+        tree.all(Expr.Read.class).filter(it -> it.root().equals("body")).toList();
+    if (ofBody.stream()
+        .flatMap(read -> read.keys().stream().filter(key -> Ints.tryParse(key) == null).limit(1))
+        .anyMatch(
+            field -> isPayload || isBatch || (isOwn && !field.matches(OWN_FIELDS.get(route))))) {
       report(
           step,
           isPayload
@@ -193,14 +193,17 @@ final class AddedStepCheck {
           isPayload
               ? "Read an attribute, as in ${header.type}, or move the step into the handler, after `unmarshal`."
               : AddedExpressions.ATTRIBUTE_OF_EVENT);
-    } else if (isPayload ? text.contains("{body.size") : isBatch && text.contains("{body.length")) {
+    } else if ((isPayload || isBatch)
+        && ofBody.stream()
+            .flatMap(it -> it.path().stream().limit(1))
+            .anyMatch(it -> it.is(isPayload ? "size" : "length"))) {
       report(
           step,
           "this body has no such method",
           "Write ${body.%s}.".formatted(isPayload ? "length" : "size"));
-    } else if (route != EditableRoute.PRODUCE && text.matches("(?s).*\\{variable\\.run[\\[}].*")
+    } else if (route != EditableRoute.PRODUCE && tree.reads().contains("variable.run")
         || (isOwn || isBefore(step, "consume-attempt"))
-            && text.matches("(?s).*\\{variable\\.response[\\[}].*")) {
+            && tree.reads().contains("variable.response")) {
       report(
           step,
           "this variable is always null here",

@@ -53,10 +53,11 @@ public final class CamelErrors {
   }
 
   /** Camel quotes a step with the values of its settings. */
-  static List<Finding> withoutSecrets(CamelContext camel, List<Finding> mistakes) {
+  public static List<Finding> withoutSecrets(CamelContext camel, List<Finding> mistakes) {
     SecretValues secrets = Secrets.of(camel).values;
     return mistakes.stream()
-        .map(it -> new Finding(it.file(), it.line(), secrets.hide(it.problem()), it.remedy()))
+        .map(it ->
+            new Finding(it.file(), it.line(), secrets.hide(it.problem()), it.remedy(), it.rule()))
         .toList();
   }
 

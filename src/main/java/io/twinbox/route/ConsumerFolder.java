@@ -2,7 +2,8 @@ package io.twinbox.route;
 
 import static io.twinbox.errors.StartupException.throwIfAny;
 
-import io.twinbox.call.walk.CallCheck;
+import io.twinbox.call.walk.CallWalk;
+import io.twinbox.call.walk.Request;
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SecretNames;
 import io.twinbox.config.Secrets;
@@ -18,6 +19,7 @@ import io.twinbox.route.sql.tree.Concurrency;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +39,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * A consumer's routes, and the files and settings that the routes use. Startup, reloads and
- * commands all create an instance, validate it with {@link #guard}, and then call {@link #start}.
+ * commands all create an instance, {@link #read} it, have the rules judge it, and then {@link
+ * #start} it.
  *
  * <p>An instance is also published as a Spring event just before its routes start.
  */
@@ -52,7 +55,13 @@ public final class ConsumerFolder {
   private final Path dir;
   private final FurtherFiles further;
   private final Map<RouteFile, ReachableRoutes> parts = new EnumMap<>(RouteFile.class);
-  private final List<Finding> mistakes = new ArrayList<>();
+
+  /** What keeps a route from running safely. */
+  public final List<Finding> mistakes = new ArrayList<>();
+
+  public final List<Finding> warnings = new ArrayList<>();
+  private final List<LoadedSteps> loaded = new ArrayList<>();
+  private List<Request> requests = List.of();
 
   private final List<Statement> statements = new ArrayList<>();
 
@@ -62,10 +71,10 @@ public final class ConsumerFolder {
   private HandlerSql sql;
 
   /** The folder's copy of the route apply, or null if it has none. */
-  RouteCopy apply;
+  public RouteCopy apply;
 
   /**
-   * Parses the folder's route files. Errors are collected, and thrown later by {@link #guard}.
+   * Parses the folder's route files. Errors are collected in {@link #mistakes}.
    *
    * @param camel a context that {@link TopicCamel} has set up
    */
@@ -118,14 +127,14 @@ public final class ConsumerFolder {
   public RunMode runMode(HandlerSql read, Environment settings) {
     Concurrency handler = read.concurrency(inTransaction);
     Stream.concat(
-            Steps.of(parts.get(RouteFile.HANDLE).routes()).stream()
+            Steps.of(handlerDefinitions()).stream()
                 .filter(step -> JavaSteps.runsJava(step, camel))
                 .map(step -> Steps.place(step.getLocation(), step.getLineNumber())),
             inTransaction.stream()
                 .filter(statement -> JavaSteps.namesBean(statement.placeholders().sql()))
                 .map(Statement::place))
         .forEach(place -> handler.addUnknown(place + " runs Java code, which may read any table"));
-    if (Steps.of(parts.get(RouteFile.HANDLE).routes()).stream()
+    if (Steps.of(handlerDefinitions()).stream()
         .flatMap(step -> Steps.headers(step).stream())
         .anyMatch(set -> SqlConstants.SQL_QUERY.equalsIgnoreCase(set.getName()))) {
       handler.addUnknown("the header CamelSqlQuery replaces a statement");
@@ -133,7 +142,7 @@ public final class ConsumerFolder {
     return RunMode.of(handler, settings);
   }
 
-  /** Returns the statements as {@link #guard} has read them, if it had a database. */
+  /** Returns the statements as {@link #read} has read them, if it had a database. */
   public Optional<HandlerSql> sql() {
     return Optional.ofNullable(sql);
   }
@@ -156,7 +165,7 @@ public final class ConsumerFolder {
 
   /**
    * Returns the text of the call's SQL files, templates and Java steps, so that it can be searched
-   * for settings. Run {@link #guard} first, because it loads the template files into the steps.
+   * for settings. Run {@link #read} first, because it loads the template files into the steps.
    */
   public List<String> otherCallTexts() {
     List<String> texts = new ArrayList<>();
@@ -201,7 +210,7 @@ public final class ConsumerFolder {
    * Fails at startup if a setting is missing. Camel would notice some missing settings, such as a
    * service's password, only when a message needs them.
    */
-  void requireSettings(Environment environment) {
+  public void requireSettings(Environment environment) {
     throwIfAny(
         settings().stream()
             .filter(setting -> environment.getProperty(setting.name(), "").isBlank())
@@ -230,24 +239,29 @@ public final class ConsumerFolder {
   }
 
   /**
-   * Validates the routes. Throws one exception with all errors, or returns the warnings.
+   * Loads the steps, their templates and their statements, and walks the call.
    *
    * @param dataSource the data source of the transaction that writes the message key to the inbox
    * @param database the connection that parses the SQL, or null if no database is available
    */
-  public List<Finding> guard(DataSource dataSource, Connection database) {
-    List<Finding> warnings = new ArrayList<>(Jars.findVersionMismatches(camel, dir));
+  public void read(DataSource dataSource, Connection database) {
+    warnings.addAll(Jars.findVersionMismatches(camel, dir));
     for (ReachableRoutes part : parts.values()) {
       HandlerGuard guard = new HandlerGuard(part.kind(), camel, dataSource, database);
       mistakes.addAll(guard.check(part));
 
+      loaded.add(guard.loaded());
       statements.addAll(guard.statements);
       inTransaction.addAll(part.kind().inTransaction ? guard.statements : List.of());
     }
     Set<String> ids = new HashSet<>();
+    Boolean booksCall =
+        mistakes.isEmpty() && parts.containsKey(RouteFile.CALL)
+            ? Steps.of(handlerDefinitions()).stream().anyMatch(it -> Booking.writes(it, camel))
+            : null;
     for (RouteDefinition route : all(ReachableRoutes::routes)) {
       route.addInterceptStrategy(
-          new GuardedSteps(has(RouteFile.HANDLE, route), has(RouteFile.CALL, route)));
+          new GuardedSteps(has(RouteFile.HANDLE, route), has(RouteFile.CALL, route), booksCall));
       if (route.getId() != null && !ids.add(route.getId())) {
         String problem = "another route has the id `%s`, and this one would replace it";
         mistakes.add(
@@ -255,28 +269,43 @@ public final class ConsumerFolder {
       }
     }
     if (apply != null) {
-      try {
-        warnings.addAll(apply.guard(dataSource, database));
-        statements.addAll(apply.statements);
-        inTransaction.addAll(apply.statements);
-      } catch (StartupException e) {
-        mistakes.addAll(e.findings());
-      }
+      loaded.add(apply.read(dataSource, database));
+      statements.addAll(apply.statements);
+      inTransaction.addAll(apply.statements);
     }
     if (database != null) {
-      sql = new HandlerSql(statements, database);
-      mistakes.addAll(sql.mistakes(checksStatements()));
+      readSql(database);
     }
     warnings.addAll(further.unused(all(ReachableRoutes::routes), camel));
     mistakes.addAll(0, further.mistakes);
-    if (mistakes.isEmpty() && parts.containsKey(RouteFile.CALL)) {
-      mistakes.addAll(
-          CamelErrors.withoutSecrets(
-              camel,
-              CallCheck.find(camel, parts.get(RouteFile.HANDLE).routes(), callDefinitions())));
+    if (mistakes.isEmpty()) {
+      requests = CallWalk.requests(camel, callDefinitions());
     }
-    throwIfAny(mistakes);
-    return warnings;
+  }
+
+  public void readSql(Connection database) {
+    sql = new HandlerSql(statements, database);
+  }
+
+  public List<LoadedSteps> loaded() {
+    return loaded;
+  }
+
+  public Collection<ReachableRoutes> parts() {
+    return parts.values();
+  }
+
+  public List<RouteDefinition> handlerDefinitions() {
+    return parts.get(RouteFile.HANDLE).routes();
+  }
+
+  /** Returns the requests of the call, or none if the routes have {@link #mistakes}. */
+  public List<Request> requests() {
+    return requests;
+  }
+
+  public Booking booking() {
+    return new Booking(requests.stream().filter(it -> !it.hasMethod("GET", "HEAD")).toList());
   }
 
   private boolean has(RouteFile kind, RouteDefinition route) {

@@ -18,7 +18,7 @@ public enum EditableRoute {
   CONSUME("consume", "a consumer's folder"),
   APPLY("consume", "a consumer's folder");
 
-  static final Logger log = LoggerFactory.getLogger("io.twinbox.routes");
+  public static final Logger log = LoggerFactory.getLogger("io.twinbox.routes");
 
   public final String id = name().toLowerCase(Locale.ROOT);
   public final String routeSet;
@@ -50,13 +50,13 @@ public enum EditableRoute {
   }
 
   RouteSource original() {
-    return RouteLoader.source(routeSet, id + ".camel.yaml");
+    return BuiltInRoutes.source(routeSet, id + ".camel.yaml");
   }
 
   /**
    * Adds this version's route to Camel, with the steps that a guarded copy adds, if there is one.
    */
-  void load(CamelContext camel, RouteCopy copy) {
+  public void load(CamelContext camel, RouteCopy copy) {
     ParsedFile original =
         ParsedFile.parse(camel, copy == null ? Path.of(id) : copy.file.path(), this::original);
     if (copy != null) {

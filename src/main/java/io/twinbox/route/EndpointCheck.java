@@ -1,25 +1,21 @@
 package io.twinbox.route;
 
-import com.google.common.collect.Lists;
 import io.twinbox.call.request.StepResults;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.Finding;
+import io.twinbox.expression.Expr;
 import io.twinbox.expression.Texts;
 import io.twinbox.files.SqlText;
 import io.twinbox.route.camel.Steps;
 import io.twinbox.route.sql.JdbcValues;
 import io.twinbox.route.sql.SqlParameterBinder;
-import io.twinbox.route.sql.tree.RowCounts;
 import io.twinbox.route.sql.tree.TableVersions;
-import java.sql.Connection;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Endpoint;
-import org.apache.camel.component.http.HttpEndpoint;
 import org.apache.camel.component.jdbc.JdbcEndpoint;
 import org.apache.camel.component.micrometer.MicrometerEndpoint;
 import org.apache.camel.component.sql.SqlComponent;
@@ -37,14 +33,12 @@ import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
  *
  * @param entries the URIs at which the routes start, such as {@code direct:handle}
  * @param dataSource the data source of the transaction that writes the message key to the inbox
- * @param database the connection that parses the SQL, or null if no database is available
  */
 record EndpointCheck(
     RouteFile file,
     CamelContext camel,
     Set<String> entries,
     DataSource dataSource,
-    Connection database,
     List<Finding> findings,
     List<Statement> statements) {
 
@@ -78,23 +72,13 @@ record EndpointCheck(
       findings.add(refused(step, component));
       return;
     }
-    if (component.startsWith("http") && endpointUri.contains("${")) {
+    if (component.startsWith("http") && !(Expr.of(endpointUri) instanceof Expr.Text)) {
       findings.add(
           Finding.at(
               step,
               "`${...}` is not replaced in a URI",
               "Set the header CamelHttpPath or CamelHttpQuery before this step. For a whole URL, see docs/email-and-webhooks.md#send-webhooks."));
       return;
-    }
-    if (component.startsWith("http")
-        && !uri.contains("httpMethod=")
-        && sets(preparing(step), "CamelHttpQuery")
-        && !sets(preparing(step), "CamelHttpMethod")) {
-      findings.add(
-          Finding.at(
-              step,
-              "with the header CamelHttpQuery, this request is a GET and has no body",
-              "Write `httpMethod=POST` or, if that is what you want, `httpMethod=GET`."));
     }
     if (component.equals("direct") && !entries.contains(Steps.name(uri))) {
       findings.add(
@@ -126,8 +110,7 @@ record EndpointCheck(
     if (endpoint instanceof JdbcEndpoint jdbc) {
       checkBody(step, '?', jdbc.isUseHeadersAsParameters());
       configure(jdbc);
-    } else if (endpoint instanceof HttpEndpoint http) {
-      findings.addAll(HttpOptionCheck.check(step, uri, http));
+
     } else if (endpoint instanceof MicrometerEndpoint meter) {
       Meters.check(step, meter);
     } else if (endpoint instanceof SqlEndpoint sql) {
@@ -136,19 +119,6 @@ record EndpointCheck(
         checkLookup(step, sql);
       }
     }
-  }
-
-  private static boolean sets(Stream<ProcessorDefinition<?>> steps, String header) {
-    return steps
-        .flatMap(step -> Steps.headers(step).stream())
-        .anyMatch(set -> header.equalsIgnoreCase(set.getName()));
-  }
-
-  /** Returns the steps since the last request, because a query and a method apply to only one. */
-  private Stream<ProcessorDefinition<?>> preparing(ProcessorDefinition<?> request) {
-    List<ProcessorDefinition<?>> steps = Steps.sequence(request);
-    return Lists.reverse(Steps.withNested(steps.subList(0, steps.indexOf(request)))).stream()
-        .takeWhile(step -> !Steps.name(Steps.uri(step), camel).startsWith("http"));
   }
 
   private void checkLookup(ProcessorDefinition<?> step, SqlEndpoint sql) {
@@ -277,15 +247,6 @@ record EndpointCheck(
     }
     Statement statement =
         Statement.of(sql.getQuery(), camel, step).with(CheckedUpdates.option(sql));
-    findings.addAll(statement.checkBrackets());
-    findings.addAll(statement.checkValues());
-    findings.addAll(statement.check(database));
-    findings.addAll(statement.quotedSettings(camel));
-    if (database == null) {
-      findings.addAll(
-          RequiredRows.tooManyWrites(
-              statement, RowCounts.countUpdates(statement.placeholders().sql())));
-    }
     statements.add(statement);
     // Make the endpoint run exactly the SQL text that was just checked.
     sql.setQuery(statement.placeholders().sql());
@@ -319,7 +280,7 @@ record EndpointCheck(
     } else {
       String jdbc = parameters ? statement : statement.replaceAll("\\?\\??", "??");
       Statement inline = Statement.inline(jdbc, mark, step).with(Statement.NoRows.SCRIPT);
-      findings.addAll(inline.check(database));
+
       statements.add(inline);
     }
   }

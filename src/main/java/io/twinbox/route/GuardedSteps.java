@@ -21,6 +21,7 @@ import org.apache.camel.RuntimeCamelException;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.model.ConvertBodyDefinition;
 import org.apache.camel.model.ModelCamelContext;
+import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.processor.MulticastProcessor;
@@ -31,8 +32,11 @@ import org.apache.camel.support.processor.DelegateAsyncProcessor;
 /**
  * Wraps each step of a route in a {@link GuardedStep}. The flags say whether the route belongs to
  * the handler, to the call to an external service, or to both.
+ *
+ * @param booksCall whether the handler writes, or null if the consumer has no call
  */
-record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrategy {
+record GuardedSteps(boolean inHandler, boolean inCall, Boolean booksCall)
+    implements InterceptStrategy {
 
   private static final Pattern SQL_FILE =
       Pattern.compile("sql:.*?\\bfile:(?:[^?&]*/)?([^?&/]+\\.sql)\\b");
@@ -62,7 +66,11 @@ record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrat
                   .formatted(step.getShortName()),
               "Remove `parallelProcessing`."));
     }
-    AsyncProcessor guarded = StepResults.watch(camel, step, guard(camel, step, target, inHandler));
+    AsyncProcessor own = StepResults.watch(camel, step, guard(camel, step, target, inHandler));
+    AsyncProcessor guarded =
+        inHandler && booksCall != null && step instanceof ProcessorDefinition<?> it
+            ? Booking.watch(it, camel, booksCall, own)
+            : own;
     if (!(inHandler && inCall)) {
       return guarded;
     }

@@ -32,6 +32,7 @@ class HandlerGuard {
   private final Connection database;
 
   final List<Statement> statements = new ArrayList<>();
+  private final List<ProcessorDefinition<?>> readable = new ArrayList<>();
 
   /**
    * @param dataSource the one whose transaction holds the message's key
@@ -71,8 +72,7 @@ class HandlerGuard {
     if (kind == RouteFile.CALL) {
       DynamicPaths.rewrite(camel, Steps.of(routes));
     }
-    checkSteps(part, Steps.of(routes), entries, findings);
-    findings.addAll(StopCheck.find(part, camel));
+    checkSteps(Steps.of(routes), entries, findings);
     if (findings.isEmpty() && kind == RouteFile.CALL) {
       HttpSteps.prepare(camel, routes);
     }
@@ -82,15 +82,16 @@ class HandlerGuard {
     return CamelErrors.withoutSecrets(camel, findings);
   }
 
+  LoadedSteps loaded() {
+    return new LoadedSteps(camel, readable, statements, database);
+  }
+
   void checkSteps(
-      ReachableRoutes part,
-      List<ProcessorDefinition<?>> checked,
-      Set<String> entries,
-      List<Finding> findings) {
+      List<ProcessorDefinition<?>> checked, Set<String> entries, List<Finding> findings) {
     EndpointCheck endpoints =
-        new EndpointCheck(kind, camel, entries, dataSource, database, findings, statements);
+        new EndpointCheck(kind, camel, entries, dataSource, findings, statements);
     StepCheck steps = new StepCheck(camel, endpoints, findings);
-    ExpressionCheck expressions = new ExpressionCheck(camel, part, findings);
+
     for (ProcessorDefinition<?> step : checked) {
       try {
         Steps.resolveNames(step, camel);
@@ -99,13 +100,12 @@ class HandlerGuard {
         new TemplateFiles(camel, step, findings).inline();
         secrets.checkExpressions(kind);
         steps.check(step);
-        expressions.check(step);
+        readable.add(step);
         StepCheck.configure(step);
       } catch (Exception | LinkageError e) {
         findings.addAll(findings(step, e));
       }
     }
-    statements.forEach(expressions::check);
   }
 
   static List<Finding> findings(ProcessorDefinition<?> step, Throwable e) {
@@ -132,7 +132,7 @@ class HandlerGuard {
               "this route would run outside the transaction of a message",
               "Start it at `direct:NAME` and call it from the route at %s.".formatted(kind.entry)));
     }
-    if (RouteLoader.isOwn(route.getId())) {
+    if (BuiltInRoutes.isOwn(route.getId())) {
       findings.add(
           Finding.at(
               route.getInput(),

@@ -1,8 +1,8 @@
 package io.twinbox.route;
 
+import io.twinbox.expression.Expr;
 import io.twinbox.route.camel.Steps;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.AggregationStrategyAwareDefinition;
 import org.apache.camel.model.ProcessorDefinition;
@@ -31,7 +31,6 @@ final class JavaSteps {
 
   /** Returns whether a text has one of the functions by which Simple reaches a bean. */
   static boolean namesBean(String text) {
-    return Stream.of("bean:", "{ref:", "{function(", "{camelContext", "{exchange.")
-        .anyMatch(text::contains);
+    return Expr.of(text).has("bean", "ref", "function", "camelContext", "exchange");
   }
 }

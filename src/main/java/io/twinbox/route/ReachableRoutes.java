@@ -19,7 +19,8 @@ import org.apache.camel.model.RouteDefinition;
  *
  * @param files the main route file, followed by the other route files in use
  */
-record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinition> routes) {
+public record ReachableRoutes(
+    RouteFile kind, List<ParsedFile> files, List<RouteDefinition> routes) {
 
   static ReachableRoutes of(
       RouteFile kind, ParsedFile own, List<ParsedFile> further, CamelContext camel) {
@@ -42,7 +43,7 @@ record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinit
   }
 
   /** Returns the steps that run inside the given step, including those of the routes it invokes. */
-  Set<ProcessorDefinition<?>> below(ProcessorDefinition<?> parent, CamelContext camel) {
+  public Set<ProcessorDefinition<?>> below(ProcessorDefinition<?> parent, CamelContext camel) {
     Set<ProcessorDefinition<?>> steps = new LinkedHashSet<>(Steps.withNested(parent.getOutputs()));
     for (int size = -1; size < steps.size(); ) {
       size = steps.size();

@@ -50,7 +50,8 @@ public final class RouteCopy {
   /** The headers, variables and properties that the added steps set, such as "variable.start". */
   private final List<String> names;
 
-  private final List<Finding> mistakes = new ArrayList<>();
+  public final List<Finding> mistakes = new ArrayList<>();
+  public final List<Finding> warnings = new ArrayList<>();
 
   public RouteCopy(CamelContext camel, EditableRoute route, Path dir) {
     this.camel = camel;
@@ -107,8 +108,8 @@ public final class RouteCopy {
     return steps;
   }
 
-  /** Validates the added steps, like {@link ConsumerFolder#guard}, and returns the warnings. */
-  List<Finding> guard(DataSource dataSource, Connection database) {
+  /** Loads the added steps, like {@link ConsumerFolder#read}. */
+  public LoadedSteps read(DataSource dataSource, Connection database) {
     AddedStepCheck limits = new AddedStepCheck(camel, route, Steps.of(file.routes()), names);
     List<ProcessorDefinition<?>> allowed = new ArrayList<>();
     for (ProcessorDefinition<?> step : added) {
@@ -122,22 +123,23 @@ public final class RouteCopy {
       }
     }
     HandlerGuard guard = new HandlerGuard(RouteFile.HANDLE, camel, dataSource, database);
-    guard.checkSteps(
-        new ReachableRoutes(RouteFile.HANDLE, List.of(file), file.routes()),
-        allowed,
-        Set.of(),
-        mistakes);
+    guard.checkSteps(allowed, Set.of(), mistakes);
+
     mistakes.sort(Comparator.comparingInt(Finding::line));
-    throwIfAny(CamelErrors.withoutSecrets(camel, mistakes));
-    if (route == EditableRoute.APPLY) {
+    if (route == EditableRoute.APPLY && mistakes.isEmpty()) {
       RequiredValues.addTo(camel, added.stream().filter(step -> !onlyObserves(step)).toList());
     }
     statements.addAll(guard.statements);
-    return limits.warnings.stream().distinct().toList();
+    warnings.addAll(limits.warnings);
+    return guard.loaded();
+  }
+
+  public Path path() {
+    return file.path();
   }
 
   /** Has Camel build the added steps without the original, which needs a whole process. */
-  void tryOut() {
+  public void tryOut() {
     file.routes().get(0).getInput().setUri("direct:copy-of-" + route.id);
     file.routes().get(0).setOutputs(new ArrayList<>(outermost));
     file.addTo(camel, outermost.isEmpty() ? List.of() : file.routes());

@@ -8,6 +8,7 @@ import io.twinbox.files.TopicFile;
 import io.twinbox.route.camel.Steps;
 import io.twinbox.route.sql.ParameterTypes;
 import io.twinbox.route.sql.SqlParameters;
+import io.twinbox.route.sql.tree.RowCounts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -70,7 +71,8 @@ public record Statement(
   private static final Set<String> UNKNOWN_PARAMETER_TYPE = Set.of("42P08", "42P18", "42725");
 
   /** Camel replaces these in a route, but not in a file. An array of arrays looks similar. */
-  private static final Pattern SETTING = Pattern.compile("(\\{\\{[A-Za-z][\\w.:-]*}})");
+  public static final Pattern SETTING =
+      Pattern.compile("(\\{\\{((?:env:)?[A-Za-z][\\w.-]*)[\\w.:-]*}})");
 
   private static final String SETTING_PROBLEM = "`%s` is not replaced by a setting in an SQL file";
   private static final String SETTING_REMEDY = "Write `:#${properties:NAME}`, without quotes.";
@@ -99,7 +101,7 @@ public record Statement(
     return new Statement(text, mark, step.getLocation(), step.getLineNumber(), true);
   }
 
-  static Statement inFile(String text, char mark, String file) {
+  public static Statement inFile(String text, char mark, String file) {
     return new Statement(text, mark, file, 1, false);
   }
 
@@ -158,6 +160,20 @@ public record Statement(
     return findings;
   }
 
+  /** Returns all that is wrong with this statement by itself. The database may be null. */
+  public List<Finding> mistakes(Connection database) throws SQLException {
+    if (noRows == NoRows.SCRIPT) {
+      return check(database);
+    }
+    List<Finding> findings = checkBrackets();
+    findings.addAll(checkValues());
+    findings.addAll(check(database));
+    if (database == null) {
+      findings.addAll(RequiredRows.tooManyWrites(this, RowCounts.countUpdates(placeholders.sql())));
+    }
+    return findings;
+  }
+
   /** Finds values of the message that would reach PostgreSQL as they are written. */
   List<Finding> checkValues() {
     List<Finding> findings = new ArrayList<>();
@@ -180,21 +196,6 @@ public record Statement(
         "Write `:#${body[name][name]}`.",
         findings);
     return findings;
-  }
-
-  /** Finds the names of settings in strings, which PostgreSQL would take as they are. */
-  List<Finding> quotedSettings(CamelContext camel) {
-    return SETTING
-        .matcher(text.uncommented())
-        .results()
-        .filter(use -> text.code().charAt(use.start()) != '{')
-        .filter(use ->
-            camel
-                .getPropertiesComponent()
-                .resolveProperty(use.group().replaceAll("[{}]", ""))
-                .isPresent())
-        .map(use -> at(use.start(), SETTING_PROBLEM.formatted(use.group()), SETTING_REMEDY))
-        .toList();
   }
 
   private List<Finding> eventsWithoutKey() {
@@ -244,7 +245,7 @@ public record Statement(
   }
 
   /** Finds characters that do not mean what they seem to. */
-  List<Finding> checkCharacters() {
+  public List<Finding> checkCharacters() {
     List<Finding> findings = new ArrayList<>();
     String sql = placeholders.sql();
     String code = text.code();
@@ -272,7 +273,7 @@ public record Statement(
   }
 
   /** Has PostgreSQL parse the statement, which runs nothing. */
-  void describe(Connection database, List<Finding> findings) throws SQLException {
+  public void describe(Connection database, List<Finding> findings) throws SQLException {
     report(new ParameterTypes(placeholders, database).untypedError(), findings);
   }
 
@@ -340,7 +341,7 @@ public record Statement(
     }
   }
 
-  Finding at(int position, String problem, String remedy) {
+  public Finding at(int position, String problem, String remedy) {
     return new Finding(file, inline ? firstLine : text.line(position), problem, remedy);
   }
 }

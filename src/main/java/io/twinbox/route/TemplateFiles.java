@@ -3,6 +3,7 @@ package io.twinbox.route;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.expression.Expr;
 import io.twinbox.expression.Html;
 import io.twinbox.files.TopicFile;
 import io.twinbox.route.camel.Steps;
@@ -23,7 +24,6 @@ import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.LanguageExpression;
 import org.apache.camel.spi.Resource;
 import org.apache.camel.support.EndpointHelper;
-import org.apache.camel.support.LanguageSupport;
 import org.apache.camel.support.ResourceHelper;
 
 /**
@@ -33,8 +33,6 @@ import org.apache.camel.support.ResourceHelper;
 record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Finding> mistakes) {
 
   private static final Pattern BRACES = Pattern.compile("\\{\\{[^{}\\\\]*}}|\\\\?(\\{\\{|}})");
-  private static final Pattern ARITHMETIC =
-      Pattern.compile("(?:\\$\\{[^{}]*)?}(--|\\+\\+)(?= |\\z)");
   private static final Pattern FILE = Pattern.compile("resource:((?:file|classpath):.+)");
   private static final Pattern LANGUAGE = Pattern.compile("language:/*(simple|constant)\\b");
 
@@ -48,20 +46,6 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
     for (ExpressionDefinition expression : Steps.expressions(step)) {
       expression.setExpression(text(expression.getExpression(), expression.getLanguage()));
-      if ("simple".equals(expression.getLanguage())) {
-        checkArithmetic(Steps.text(expression));
-      }
-    }
-  }
-
-  private void checkArithmetic(String text) {
-    Matcher use = ARITHMETIC.matcher(text);
-    // Accept a whole text like `${header.n}++`, because that increment is intended.
-    if (use.find() && (use.group().contains("body") || !use.group().equals(text))) {
-      String problem = "Camel treats `%s` as arithmetic, and changes the number by 1";
-      String remedy = "To print the two signs, write ${val(%s)}.";
-      mistakes.add(
-          Finding.at(step, problem.formatted(use.group()), remedy.formatted(use.group(1))));
     }
   }
 
@@ -106,7 +90,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
       return written;
     }
     String file = name.group(1);
-    if (LanguageSupport.hasSimpleFunction(file)) {
+    if (!(Expr.of(file) instanceof Expr.Text)) {
       mistakes.add(
           Finding.at(
               step,

@@ -61,7 +61,8 @@ public final class TopicCamel {
     return create(settings, database, beans);
   }
 
-  static CamelContext create(Environment settings, DataSource database, BeanRepository beans) {
+  public static CamelContext create(
+      Environment settings, DataSource database, BeanRepository beans) {
     CamelContext camel = new DefaultCamelContext(beans);
     // Disable JMX: nobody monitors this Camel context, and registering MBeans slows its startup.
     camel.disableJMX();
@@ -70,7 +71,7 @@ public final class TopicCamel {
     return camel;
   }
 
-  static void setUp(CamelContext camel, Environment settings) {
+  public static void setUp(CamelContext camel, Environment settings) {
     XML_LIMITS.forEach(System.getProperties()::putIfAbsent);
     camel
         .getPropertiesComponent()
@@ -91,7 +92,7 @@ public final class TopicCamel {
   }
 
   /** Prepares Camel for steps that a project has written. */
-  static void setUpForOwnSteps(CamelContext camel, Environment settings) {
+  public static void setUpForOwnSteps(CamelContext camel, Environment settings) {
     ExactNumbers.addTo(camel);
     Secrets.addTo(camel, settings);
     VariableNames.allowColons(camel);
@@ -100,7 +101,8 @@ public final class TopicCamel {
     camel.setSourceLocationEnabled(true);
   }
 
-  static void setUpForConsumer(CamelContext camel, Environment settings, DataSource database) {
+  public static void setUpForConsumer(
+      CamelContext camel, Environment settings, DataSource database) {
     setUpForOwnSteps(camel, settings);
     Jars.addTo(camel, TopicSettings.folder(settings));
     // Make project code join the message's transaction, because writes on a separate connection
@@ -123,6 +125,9 @@ public final class TopicCamel {
         };
     camel.getRegistry().bind("jacksonSettings", json);
     HttpSteps.addTo(camel, settings);
+    camel
+        .getCamelContextExtension()
+        .addInterceptStrategy((_, step, target, _) -> Booking.around(step, target));
   }
 
   /** Resolves paths that contain + or %, which Camel would otherwise decode as in a URL. */

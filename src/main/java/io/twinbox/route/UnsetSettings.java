@@ -47,7 +47,7 @@ public record UnsetSettings(List<Setting> secrets, List<Setting> addresses, List
     fill(settings, List.of());
   }
 
-  void fillForCheck(ConfigurableEnvironment settings) {
+  public void fillForCheck(ConfigurableEnvironment settings) {
     fill(settings, others);
   }
 

@@ -5,6 +5,7 @@ import com.google.common.collect.Comparators;
 import io.twinbox.operate.Overview;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.StateName;
+import io.twinbox.project.Folder;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import java.time.Duration;
 import java.time.Instant;

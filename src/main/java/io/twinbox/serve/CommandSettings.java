@@ -3,6 +3,8 @@ package io.twinbox.serve;
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Folder;
+import io.twinbox.project.Project;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -43,9 +45,10 @@ public final class CommandSettings {
     variables.keySet().removeIf(name -> !name.startsWith(folder.prefix()));
     List<Path> project =
         variables.isEmpty() ? List.of() : Folders.project(folder.dir()).stream().toList();
+    Project read = Project.in(project);
     List<Folder> all =
-        Folders.in(project).stream()
-            .map(dir -> Folders.isSame(dir, folder.dir()) ? folder : Folder.readNames(dir))
+        read.folders().stream()
+            .map(dir -> Folders.isSame(dir, folder.dir()) ? folder : read.folder(dir))
             .toList();
     Map<String, Object> own = new FolderSettings(all, variables, Map.of()).ownVariables(folder);
     // A prefix never changes the identity of events. serve refuses that too.

@@ -3,7 +3,9 @@ package io.twinbox.serve;
 import com.google.common.collect.Maps;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
-import io.twinbox.files.Folders;
+import io.twinbox.project.Folder;
+import io.twinbox.project.Project;
+import io.twinbox.project.RouteSets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
@@ -66,7 +68,8 @@ public final class Connections {
 
   /** Returns the fewest connections with which a project can be served. */
   public static int needed(Path project, List<String> without) {
-    List<Folder> folders = Folders.in(List.of(project)).stream().map(Folder::readNames).toList();
+    Project read = Project.in(List.of(project));
+    List<Folder> folders = read.folders().stream().map(read::folder).toList();
     return needed(RouteSets.without(without, project, folders));
   }
 

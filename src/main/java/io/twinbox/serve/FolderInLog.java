@@ -3,6 +3,7 @@ package io.twinbox.serve;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.twinbox.project.Folder;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.springframework.boot.json.JsonWriter;

@@ -9,6 +9,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
+import io.twinbox.project.Folder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.Pause;
+import io.twinbox.project.Folder;
+import io.twinbox.project.RouteSets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

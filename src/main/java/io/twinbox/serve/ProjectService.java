@@ -6,6 +6,8 @@ import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Folder;
+import io.twinbox.project.RouteSets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;

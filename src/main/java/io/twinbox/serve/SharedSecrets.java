@@ -6,6 +6,7 @@ import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Folder;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;

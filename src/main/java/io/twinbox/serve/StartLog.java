@@ -1,5 +1,6 @@
 package io.twinbox.serve;
 
+import io.twinbox.project.Folder;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;

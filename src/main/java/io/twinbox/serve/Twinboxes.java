@@ -12,6 +12,7 @@ import io.twinbox.consume.HeapShare;
 import io.twinbox.database.Pause;
 import io.twinbox.operate.FolderNaming;
 import io.twinbox.operate.MetricOwners;
+import io.twinbox.project.Folder;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -2,6 +2,7 @@ package io.twinbox.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.check.Rules;
 import io.twinbox.route.ConsumerFolder;
 import io.twinbox.route.TopicCamel;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ class CallSettingsTest {
 
     try (CamelContext camel = TopicCamel.create(settings, database)) {
       ConsumerFolder folder = new ConsumerFolder(camel, dir);
-      folder.guard(database, null);
+      Rules.guard(folder, database, null);
 
       assertThat(CallSettings.of(folder, settings))
           .containsOnlyKeys(

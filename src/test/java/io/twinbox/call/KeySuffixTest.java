@@ -2,12 +2,16 @@ package io.twinbox.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.call.walk.CallWalk;
+import io.twinbox.check.TopicCheck;
+import io.twinbox.route.TopicCamel;
 import org.apache.camel.impl.DefaultCamelContext;
 import org.apache.camel.support.PluginHelper;
 import org.apache.camel.support.ResourceHelper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.mock.env.MockEnvironment;
 
 class KeySuffixTest {
 
@@ -42,10 +46,11 @@ class KeySuffixTest {
     String route =
         "- from: {uri: 'direct:call', steps: [%s]}"
             .formatted(steps.replace("SEND", "{to: 'http://127.0.0.1/pay'}"));
-    try (DefaultCamelContext camel = new DefaultCamelContext()) {
+    try (DefaultCamelContext camel =
+        (DefaultCamelContext) TopicCamel.create(new MockEnvironment(), TopicCheck.NO_DATABASE)) {
       PluginHelper.getRoutesLoader(camel).loadRoutes(ResourceHelper.fromString("call.yaml", route));
 
-      return KeySuffix.of(camel, camel.getRouteDefinitions());
+      return KeySuffix.of(CallWalk.requests(camel, camel.getRouteDefinitions()));
     }
   }
 }

@@ -3,7 +3,11 @@ package io.twinbox.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.config.TopicSettings;
-import io.twinbox.files.Folders;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.SqlText;
+import io.twinbox.files.TopicFile;
+import io.twinbox.produce.query.QueryModel;
+import io.twinbox.project.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +28,12 @@ class ProjectCheckTest {
     Files.writeString(dir.resolve("handle.camel.yaml"), "");
     Files.writeString(
         dir.resolve("topic.properties"),
-        "topic.name=%s\nsubscription.name=%s\ntwinbox.consumer=ledger"
-            .formatted(topic, subscription));
+        "topic.name=%s\nsubscription.name=%s\ntwinbox.consumer=%s"
+            .formatted(topic, subscription, name.length() == 1 ? "ledger" : name));
   }
 
   private List<String> findings() {
-    return ProjectCheck.check(Folders.in(List.of(project))).stream()
+    return Rules.ofProject(Project.in(List.of(project))).stream()
         .map(finding -> finding.toString().replace(project + "/", ""))
         .toList();
   }
@@ -73,8 +77,7 @@ class ProjectCheckTest {
               + (query.equals("own") ? schedule : ofOtherQuery));
     }
 
-    assertThat(
-            ProjectCheck.rareQuery(project.resolve("own"), Folders.in(List.of(project))).stream())
+    assertThat(RareQuery.note(Project.in(List.of(project)), project.resolve("own")).stream())
         .hasSize(note.isEmpty() ? 0 : 1)
         .allMatch(it -> it.problem().contains(note));
   }
@@ -84,7 +87,7 @@ class ProjectCheckTest {
     folder("a", "orders", "orders-a");
     folder("b", "orders", "orders-b");
 
-    assertThat(ProjectCheck.sharedNames(Folders.in(List.of(project)), false))
+    assertThat(Rules.ofProject(Project.in(List.of(project))))
         .singleElement()
         .asString()
         .startsWith(project.resolve("b/topic.properties") + ":3: " + project.resolve("a"));
@@ -93,8 +96,8 @@ class ProjectCheckTest {
         project.resolve("b/topic.properties"),
         "\nspring.datasource.url=${OTHER_URL}",
         StandardOpenOption.APPEND);
-    assertThat(ProjectCheck.sharedNames(Folders.in(List.of(project)), false)).isEmpty();
-    assertThat(ProjectCheck.sharedNames(Folders.in(List.of(project)), true)).hasSize(1);
+    assertThat(Rules.ofProject(Project.in(List.of(project)))).isEmpty();
+    assertThat(Rules.ofProject(Project.inOneProcess(List.of(project), List.of()))).hasSize(1);
   }
 
   @Test
@@ -127,7 +130,7 @@ class ProjectCheckTest {
     Files.writeString(
         project.resolve("topic.properties"), "twinbox.produce.schedule=" + cron + " UTC");
 
-    assertThat(ScheduleCheck.find(TopicSettings.read(project, Map.of())))
+    assertThat(mistakesOfSchedule())
         .hasSize(problem == null ? 0 : 1)
         .allMatch(it -> it.problem().startsWith(problem));
   }
@@ -164,7 +167,19 @@ class ProjectCheckTest {
             + condition);
     Files.writeString(project.resolve("topic.properties"), "twinbox.produce.schedule=" + schedule);
 
-    assertThat(ScheduleCheck.find(TopicSettings.read(project, Map.of())))
-        .hasSize(isRefused ? 1 : 0);
+    assertThat(mistakesOfSchedule()).hasSize(isRefused ? 1 : 0);
+  }
+
+  private List<Finding> mistakesOfSchedule() {
+    Path file = project.resolve("query.sql");
+    Report report = new Report();
+    report.rule = new MisleadingSchedule();
+    report.rule.query(
+        QueryModel.of(
+            file,
+            TopicSettings.read(project, Map.of()),
+            new SqlText(TopicFile.read(file), SqlText.Dialect.BIGQUERY)),
+        report);
+    return List.copyOf(report.mistakes);
   }
 }

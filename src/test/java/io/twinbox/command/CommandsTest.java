@@ -481,11 +481,4 @@ class CommandsTest extends CommandTestBase {
         .contains("topic.properties:2: topic.name is set twice")
         .hasLineCount(1);
   }
-
-  @Test
-  void aTopicsOperationKeepsItsNameIfALaterVersionHasSuchACommand() throws IOException {
-    topicFile("restore.operation.sql", "-- Restores a customer.\nSELECT 'Mia' AS customer");
-
-    assertThat(rows("restore", "customer")).containsExactly("Mia");
-  }
 }

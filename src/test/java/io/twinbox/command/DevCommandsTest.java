@@ -12,6 +12,7 @@ import io.twinbox.dev.TwinboxDev;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.project.Project;
 import io.twinbox.route.CopyEdits;
 import io.twinbox.route.EditableRoute;
 import io.twinbox.testing.Tutorial;
@@ -79,8 +80,8 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Override
-  public List<Finding> checkDeployment(Path folder, Consumer<Finding> warnings) {
-    return new TwinboxDev().checkDeployment(folder, warnings);
+  public List<Finding> checkDeployment(Project project, Path folder, Consumer<Finding> warnings) {
+    return new TwinboxDev().checkDeployment(project, folder, warnings);
   }
 
   @Override
@@ -408,7 +409,10 @@ class DevCommandsTest implements LocalBackends {
 
   private List<String> datasetsToAdd(String folder) {
     List<Finding> findings = new ArrayList<>();
-    checkDeployment(project.resolve("topics").resolve(folder), findings::add);
+    checkDeployment(
+        Project.in(List.of(project.resolve("topics").resolve(folder))),
+        project.resolve("topics").resolve(folder),
+        findings::add);
     return findings.stream()
         .filter(finding -> finding.problem().contains("reads the dataset"))
         .map(f -> f.remedy().split("\"", -1)[1])
@@ -449,7 +453,7 @@ class DevCommandsTest implements LocalBackends {
     List<Finding> findings = new ArrayList<>();
 
     for (Path folder : Folders.in(List.of(project))) {
-      findings.addAll(checkDeployment(folder, findings::add));
+      findings.addAll(checkDeployment(Project.in(List.of(folder)), folder, findings::add));
     }
 
     assertThat(findings)
@@ -551,6 +555,7 @@ class DevCommandsTest implements LocalBackends {
     Files.delete(orders.resolve("ledger/query.test.yaml"));
     Files.copy(orders.resolve("shop.orders.schema.json"), orders.resolve("shop.rates.schema.json"));
     edit("orders/topic.properties", "from=2026-01", "from=2026-06");
+    edit("orders/query.sql", "The start date is the day of", "The start date differs from");
 
     assertThat(run(0, "test DIR").lines().filter(line -> line.startsWith("warning")))
         .satisfiesExactly(

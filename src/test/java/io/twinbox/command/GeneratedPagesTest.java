@@ -3,6 +3,7 @@ package io.twinbox.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.check.RulesPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,11 @@ class GeneratedPagesTest {
   @Test
   void theSettingsPageMatchesApplicationProperties() throws IOException {
     assertCurrent("settings.md", "application.properties", SettingsPage.text());
+  }
+
+  @Test
+  void theRulesPageMatchesTheRules() throws IOException {
+    assertCurrent("rules.md", "the comments of the rules", RulesPage.text());
   }
 
   private static void assertCurrent(String name, String source, String text) throws IOException {

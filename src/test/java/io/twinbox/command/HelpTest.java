@@ -58,14 +58,12 @@ class HelpTest {
   }
 
   @Test
-  void customOperationsAreListedAndOverrideNewerBuiltInCommandsOfTheSameName() throws IOException {
+  void customOperationsAreListed() throws IOException {
     Files.writeString(
         folder.resolve("owed.operation.sql"),
         "-- Adds 19% tax.\n-- @customer  Who\nSELECT :customer");
-    Files.writeString(folder.resolve("completion.operation.sql"), "-- Our own.\nSELECT 1");
     assertThat(run(line(), "help", "all")).containsPattern("owed +Adds 19% tax");
     assertThat(run(line(), "owed", "--help")).contains("twinbox owed --customer=VALUE");
-    assertThat(run(line(), "completion", "--help")).contains("Our own.");
   }
 
   @Test

@@ -86,10 +86,10 @@ class MistakesTest extends CommandTestBase {
       delimiter = '|',
       textBlock =
           """
-          id AS     | GENERATE_UUID() AS                    | event_key depends on GENERATE_UUID()
+          id AS     | GENERATE_UUID() AS                    | GENERATE_UUID() has another result
           p AS      | SUM(amount) AS                        | SUM() sees only the rows after @since
           d.t       | d.t TABLESAMPLE SYSTEM (10 PERCENT)   | TABLESAMPLE
-          @until    | @until AND RAND() < 0.1               | picks rows by chance
+          @until    | @until AND RAND() < 0.1               | RAND() has another result
           @until    | @until AND TIMESTAMP_DIFF(CURRENT_TIMESTAMP(), ts, HOUR) >= 1 | wait for the next run
           @until    | @until LIMIT 10                       | beyond this LIMIT
           @since    | @watermark                            | does not filter by @since
@@ -170,7 +170,7 @@ class MistakesTest extends CommandTestBase {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "to: '{{provider.url}}/oauth/token', to: '{{provider.url}}/charges'",
+        "to: '{{provider.url}}/oauth/token?grant_type=client_credentials', to: '{{provider.url}}/charges'",
         "to: '{{provider.url}}/charges', to: 'https://other.invalid/charges'",
         "to: '{{provider.url}}/charges', to: '{{provider.url}}/transfers?allowAnyKey=true'"
       })

@@ -2,7 +2,7 @@ package io.twinbox.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.check.BindingCheck;
+import io.twinbox.check.InvalidSetting;
 import io.twinbox.errors.Finding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -211,7 +211,7 @@ class TopicPropertiesTest {
       })
   void anInvalidSettingValueIsReportedWithItsLine(String setting, String message)
       throws IOException {
-    assertThat(BindingCheck.check(load("a=b\ntwinbox." + setting)))
+    assertThat(InvalidSetting.check(load("a=b\ntwinbox." + setting)))
         .singleElement()
         .asString()
         .startsWith(topicDir + "/topic.properties:2: twinbox." + message);
@@ -219,10 +219,10 @@ class TopicPropertiesTest {
 
   @Test
   void conflictingSettingsAreReportedButAnUnsetEnvironmentVariableIsNot() throws IOException {
-    assertThat(BindingCheck.check(load("twinbox.produce.until=1970-01-01T00:00:00Z")))
+    assertThat(InvalidSetting.check(load("twinbox.produce.until=1970-01-01T00:00:00Z")))
         .singleElement()
         .asString()
         .endsWith("properties:1: twinbox.produce: until must be later than from. Correct them.");
-    assertThat(BindingCheck.check(load("twinbox.consume.max-attempts=${ATTEMPTS}"))).isEmpty();
+    assertThat(InvalidSetting.check(load("twinbox.consume.max-attempts=${ATTEMPTS}"))).isEmpty();
   }
 }

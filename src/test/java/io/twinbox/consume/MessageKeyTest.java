@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import com.sun.management.ThreadMXBean;
-import io.twinbox.check.BindingCheck;
+import io.twinbox.check.InvalidSetting;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.testing.TwinboxTest;
 import java.lang.management.ManagementFactory;
@@ -175,7 +175,7 @@ class MessageKeyTest {
         .containsExactly("attributes.id");
     assertThat(KeyProperties.of(settings("payload.a , message-id", "outbox_id")).parts())
         .containsExactly("payload.a", "message-id");
-    assertThat(BindingCheck.check(settings("payload.id", "id")).toString())
+    assertThat(InvalidSetting.check(settings("payload.id", "id")).toString())
         .contains("key and key-attribute name different keys; set only key");
   }
 
@@ -193,7 +193,7 @@ class MessageKeyTest {
       })
   void aMalformedKeySettingIsRejected(String setting) {
     String message = "twinbox.consume.key must list attributes.NAME, payload.FIELD or message-id";
-    assertThat(BindingCheck.check(settings(setting, "outbox_id")).toString()).contains(message);
+    assertThat(InvalidSetting.check(settings(setting, "outbox_id")).toString()).contains(message);
     assertThatThrownBy(() -> KeyProperties.of(settings(setting, "outbox_id")))
         .hasMessageStartingWith(message);
   }

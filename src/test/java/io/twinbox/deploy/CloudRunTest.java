@@ -7,6 +7,7 @@ import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
 import io.twinbox.dev.TwinboxDev;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Project;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -116,7 +117,8 @@ class CloudRunTest {
   private List<Object> findings() {
     List<Object> findings = new ArrayList<>();
     List<Path> folders = Folders.in(List.of(project));
-    folders.forEach(folder -> findings.addAll(DEV.checkDeployment(folder, findings::add)));
+    folders.forEach(folder ->
+        findings.addAll(DEV.checkDeployment(Project.in(List.of(folder)), folder, findings::add)));
     DEV.checkEnvironments(folders, findings::add, findings::add);
     return findings;
   }

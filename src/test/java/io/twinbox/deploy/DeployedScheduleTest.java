@@ -7,11 +7,13 @@ import io.twinbox.check.DeployedSchedule;
 import io.twinbox.config.Schedule;
 import io.twinbox.dev.deploy.Deployment;
 import io.twinbox.dev.deploy.Templates;
+import io.twinbox.project.Project;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,9 +55,9 @@ class DeployedScheduleTest {
   private JsonNode fix(String schedule) throws IOException {
     Path topic = project.resolve("topics/orders");
     Files.writeString(topic.resolve("topic.properties"), Schedule.SETTING + "=" + schedule);
-    assertThat(DeployedSchedule.check(topic, null)).hasSize(1);
-    DeployedSchedule.check(topic, change -> {});
-    assertThat(DeployedSchedule.check(topic, null)).isEmpty();
+    assertThat(DeployedSchedule.check(Project.in(List.of(topic)), topic, null)).hasSize(1);
+    DeployedSchedule.check(Project.in(List.of(topic)), topic, change -> {});
+    assertThat(DeployedSchedule.check(Project.in(List.of(topic)), topic, null)).isEmpty();
     return Rendered.from(project.resolve("deploy")).get("CronJob", "orders-produce").get("spec");
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.dev.TwinboxDev;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.MisnamedFiles;
+import io.twinbox.project.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +102,8 @@ class ReconcileOptInTest {
 
   private List<String> check() {
     List<Finding> findings = new ArrayList<>();
-    findings.addAll(new TwinboxDev().checkDeployment(billing, findings::add));
+    findings.addAll(
+        new TwinboxDev().checkDeployment(Project.in(List.of(billing)), billing, findings::add));
     return findings.stream().map(Finding::problem).toList();
   }
 }

@@ -4,7 +4,7 @@ import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.TopicFile;
-import io.twinbox.serve.Folder;
+import io.twinbox.project.Folder;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.twinbox.check.Rules;
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.bigquery.Faults.Call;
 import java.io.IOException;
@@ -362,7 +363,7 @@ class QueryTest extends ProduceFixture {
           ((%s ORDER BY updated_at));                                       | true
           (%1$s) UNION ALL (%1$s) ORDER BY watermark                        | true
           %s AND payload != "(" ORDER BY updated_at                         | true
-          %s QUALIFY ROW_NUMBER() OVER (ORDER BY updated_at) = 1            | false
+          %s QUALIFY ROW_NUMBER() OVER (ORDER BY updated_at) = 1 -- on purpose | false
           %s AND payload != ") ORDER BY" -- ORDER BY updated_at             | false
           SELECT * FROM (%s ORDER BY updated_at)                            | false
           WITH sorted AS (%s ORDER BY updated_at) SELECT * FROM sorted      | false
@@ -370,7 +371,7 @@ class QueryTest extends ProduceFixture {
           """)
   void onlyTheOutermostOrderByOrdersTheEventsOfAKey(String around, boolean accepted) {
     query(around.formatted(QUERY.formatted(table).replace("attributes", "id AS ordering_key")));
-    assertThat(TopicQuery.check(QUERY_FILE, new MockEnvironment())).hasSize(accepted ? 0 : 1);
+    assertThat(Rules.ofQuery(QUERY_FILE, new MockEnvironment())).hasSize(accepted ? 0 : 1);
   }
 
   @Test

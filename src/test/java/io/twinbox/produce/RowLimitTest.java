@@ -16,7 +16,9 @@ class RowLimitTest extends ProduceFixture {
     assertThatThrownBy(ProduceFixture::run).hasStackTraceContaining("use QUALIFY ROW_NUMBER()");
     assertThat(queued()).isEmpty();
 
-    query(QUERY.formatted(table) + " QUALIFY ROW_NUMBER() OVER (ORDER BY updated_at DESC) <= 10");
+    query(
+        QUERY.formatted(table)
+            + " QUALIFY ROW_NUMBER() OVER (ORDER BY updated_at DESC) <= 10 -- on purpose");
     run();
     assertThat(queued()).hasSize(10).doesNotContain("4");
   }

@@ -12,7 +12,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.twinbox.check.FolderCheck;
 import io.twinbox.errors.Finding;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.project.Project;
 import io.twinbox.route.camel.RouteSource;
+import io.twinbox.start.HandlerReload;
 import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -57,7 +59,7 @@ class AddedStepsTest extends TwinboxTest {
       write(route, route.newCopy());
       CopyEdits.asInManual(route, topicDir);
     }
-    FolderCheck check = new FolderCheck(topicDir, warning -> {});
+    FolderCheck check = new FolderCheck(Project.in(List.of(topicDir)), topicDir, warning -> {});
     assertThat(check.mistakes(jdbc.getDataSource())).allMatch(Checks::isAboutSettings);
     assertThat(check.statements()).anyMatch(statement -> statement.file().endsWith("audit.sql"));
     CamelContext camel =

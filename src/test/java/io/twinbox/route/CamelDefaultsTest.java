@@ -3,6 +3,7 @@ package io.twinbox.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.twinbox.check.Rules;
 import io.twinbox.errors.Finding;
 import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
@@ -63,7 +64,7 @@ class CamelDefaultsTest {
   private Exchange run(String steps) throws Exception {
     write(steps);
     ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
-    folder.guard(DATABASE, null);
+    Rules.guard(folder, DATABASE, null);
     folder.start();
     camel.start();
     return new TransactionTemplate(new JdbcTransactionManager(DATABASE))

@@ -2,6 +2,7 @@ package io.twinbox.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.check.Rules;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
@@ -178,7 +179,7 @@ class FurtherRoutesTest extends TwinboxTest {
     try (CamelContext camel =
         TopicCamel.create(TopicSettings.read(topicDir, Map.of()), jdbc.getDataSource())) {
       ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
-      folder.guard(jdbc.getDataSource(), null);
+      Rules.guard(folder, jdbc.getDataSource(), null);
       folder.startWithCamel();
       List<RouteDefinition> routes = ((ModelCamelContext) camel).getRouteDefinitions();
       return Stream.concat(routes.stream(), Steps.of(routes).stream())

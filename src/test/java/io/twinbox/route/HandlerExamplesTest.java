@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.command.test.Rehearsal;
 import io.twinbox.command.test.TopicTests;
+import io.twinbox.start.HandlerReload;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;

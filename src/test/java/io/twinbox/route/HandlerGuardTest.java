@@ -49,7 +49,7 @@ class HandlerGuardTest {
 
   private String check() throws Exception {
     return Checks.ofFiles(topicDir, null, warning -> {}).stream()
-        .map(Finding::toString)
+        .map(it -> new Finding(it.file(), it.line(), it.problem(), it.remedy()).toString())
         .collect(Collectors.joining("\n"))
         .replace(topicDir + "/", "");
   }
@@ -230,7 +230,7 @@ class HandlerGuardTest {
         "- to: sql:insert into a values (:id, b::text) | 4: `:id` is not replaced by a value. Write `:#name`",
         "- to: sql:insert into a values ('${body[b]}') | 4: `${body[b]}` is inside a string,",
         "- to: sql:select :#${body[total} | 4: a square bracket is missing in `${body[total}`",
-        "- log: ${body[${header.a}]} ${body[${header.k}} | 4: a square bracket is missing in `${body[...}`",
+        "- log: ${body[${header.a}]} ${body[${header.k}} | 4: a square bracket is missing in `${body[${header.k}}`",
         "- log: ${body[a]b]} | 4: a square bracket is missing in `${body[a]b]}`",
         "- setBody:~    simple: ${body[a[b]} | 4: a square bracket is missing in `${body[a[b]}`",
         "- to: sql:select :#b.c | 4: `:#b.c` is not a field of the message.",

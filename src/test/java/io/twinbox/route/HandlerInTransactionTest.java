@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.consume.DeadLetters;
 import io.twinbox.consume.Deliveries;
+import io.twinbox.start.HandlerReload;
 import io.twinbox.testing.TwinboxTest;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.consume.DeadLetters;
 import io.twinbox.consume.Deliveries;
+import io.twinbox.start.HandlerReload;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.util.UUID;

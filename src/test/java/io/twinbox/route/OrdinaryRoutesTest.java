@@ -8,6 +8,7 @@ import io.twinbox.command.test.Tables;
 import io.twinbox.command.test.TestDatabase;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.errors.Finding;
+import io.twinbox.project.Project;
 import io.twinbox.route.OrdinaryCases.Case;
 import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
@@ -95,7 +96,9 @@ class OrdinaryRoutesTest {
     TestDatabase tables = new OwnTables(DATABASE, files.get("business-tables.sql"));
 
     List<Object> problems =
-        new ArrayList<>(TopicTests.checkWithTables(new FolderCheck(dir, warning -> {}), tables));
+        new ArrayList<>(
+            TopicTests.checkWithTables(
+                new FolderCheck(Project.in(List.of(dir)), dir, warning -> {}), tables));
     if (problems.isEmpty()) {
       assertThat(TopicTests.run(dir, () -> tables, Map.of()))
           .singleElement()

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.check.ProjectCheck;
+import io.twinbox.check.Rules;
+import io.twinbox.check.TopicCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.project.Project;
 import io.twinbox.serve.SampleProject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
@@ -186,7 +188,8 @@ class RouteCopyTest {
     Files.writeString(
         dir.resolve("handle.camel.yaml"), "- from: {uri: 'direct:handle', steps: [threads: {}]}");
 
-    assertThatThrownBy(() -> new ConsumerFolder(camel, dir).guard(TopicCheck.NO_DATABASE, null))
+    assertThatThrownBy(
+            () -> Rules.guard(new ConsumerFolder(camel, dir), TopicCheck.NO_DATABASE, null))
         .hasMessageFindingMatch(
             String.join(
                 ".*\n.*",
@@ -224,10 +227,10 @@ class RouteCopyTest {
 
     RouteCopy copy = new RouteCopy(camel, route, dir);
     if (step.matches("(setHeader|to: sql).*")) {
-      assertThatThrownBy(() -> copy.guard(TopicCheck.NO_DATABASE, null))
+      assertThatThrownBy(() -> Rules.guard(copy, TopicCheck.NO_DATABASE))
           .hasMessageContainingAll("can never work", advice);
     } else {
-      assertThat(copy.guard(TopicCheck.NO_DATABASE, null))
+      assertThat(Rules.guard(copy, TopicCheck.NO_DATABASE))
           .singleElement()
           .asString()
           .contains("can never work", advice);
@@ -309,7 +312,7 @@ class RouteCopyTest {
       Files.writeString(route.fileIn(dir), route.newCopy());
     }
 
-    assertThat(ProjectCheck.check(List.of(dir)))
+    assertThat(Rules.ofProject(Project.in(List.of(dir))))
         .extracting(Finding::problem)
         .containsExactly(
             "this folder does not run the route produce",
@@ -339,12 +342,12 @@ class RouteCopyTest {
     Files.createDirectory(dir.resolve("old.sql"));
     Files.writeString(topic.resolve("shared statement"), "CALL book(:#region)");
     Files.writeString(dir.resolve("handle.camel.yaml"), "${body[region]} ${header.region_id}");
-    assertThat(ProjectCheck.check(List.of(topic))).isEmpty();
+    assertThat(Rules.ofProject(Project.in(List.of(topic)))).isEmpty();
 
     Files.writeString(dir.resolve("handle.camel.yaml"), use);
 
-    Environment served = TopicSettings.read(dir, Map.of("format", "request"));
-    assertThat(ProjectCheck.check(List.of(topic), List.of(served)))
+    ConfigurableEnvironment served = TopicSettings.read(dir, Map.of("format", "request"));
+    assertThat(Rules.ofProject(Project.inOneProcess(List.of(topic), List.of(served))))
         .singleElement()
         .asString()
         .contains("reads this attribute", ":#${body[region]}");
@@ -359,12 +362,12 @@ class RouteCopyTest {
             "publish-send",
             "setHeader: {name: ref, simple: '${exchangeId}'}",
             EditableRoute.PUBLISH.newCopy()));
-    assertThat(ProjectCheck.check(List.of(topic))).isEmpty();
+    assertThat(Rules.ofProject(Project.in(List.of(topic)))).isEmpty();
 
     Files.writeString(
         dir.resolve("topic.properties"), "topic.name=orders\ntwinbox.consume.key=attributes.ref");
 
-    assertThat(ProjectCheck.check(List.of(topic)))
+    assertThat(Rules.ofProject(Project.in(List.of(topic))))
         .singleElement()
         .asString()
         .contains("warehouse has this attribute in its message key");
@@ -373,7 +376,7 @@ class RouteCopyTest {
   private String refusal(EditableRoute route, String copy) throws IOException {
     Files.writeString(route.fileIn(dir), copy);
     try {
-      new RouteCopy(camel, route, dir).guard(TopicCheck.NO_DATABASE, null);
+      Rules.guard(new RouteCopy(camel, route, dir), TopicCheck.NO_DATABASE);
       return "";
     } catch (StartupException e) {
       return e.getMessage();

@@ -7,6 +7,8 @@ import com.google.common.base.Splitter;
 import io.twinbox.check.ConnectionsCheck;
 import io.twinbox.command.Commands;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Folder;
+import io.twinbox.project.RouteSets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,5 +1,6 @@
 package io.twinbox.serve;
 
+import io.twinbox.project.Folder;
 import java.time.Instant;
 import java.util.Map;
 import org.springframework.boot.health.contributor.Health;

@@ -10,7 +10,7 @@ import io.twinbox.TwinboxApplication;
 import io.twinbox.consume.ManualWorkers;
 import io.twinbox.database.Pause;
 import io.twinbox.database.RestoreCheck;
-import io.twinbox.route.RouteLoader;
+import io.twinbox.start.RouteLoader;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashMap;

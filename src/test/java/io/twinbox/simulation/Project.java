@@ -12,7 +12,7 @@ import io.twinbox.database.Pause;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.produce.ProduceTicks;
-import io.twinbox.serve.Folder;
+import io.twinbox.project.Folder;
 import io.twinbox.serve.UptimePath;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.twinbox.testing;
 
 import io.twinbox.check.FolderCheck;
 import io.twinbox.errors.Finding;
+import io.twinbox.project.Project;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -15,7 +16,7 @@ public final class Checks {
 
   public static List<Finding> ofFiles(Path dir, DataSource database, Consumer<Finding> warnings)
       throws SQLException {
-    return new FolderCheck(dir, warnings)
+    return new FolderCheck(Project.in(List.of(dir)), dir, warnings)
         .mistakes(database).stream().filter(mistake -> !isAboutSettings(mistake)).toList();
   }
 

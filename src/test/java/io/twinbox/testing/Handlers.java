@@ -1,5 +1,6 @@
 package io.twinbox.testing;
 
+import io.twinbox.check.Rules;
 import io.twinbox.errors.Finding;
 import io.twinbox.route.ConsumerFolder;
 import io.twinbox.route.TopicCamel;
@@ -48,7 +49,7 @@ public final class Handlers implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     ConsumerFolder folder = new ConsumerFolder(camel, dir);
-    List<Finding> warnings = folder.guard(database, null);
+    List<Finding> warnings = Rules.guard(folder, database, null);
     folder.start();
     return warnings;
   }

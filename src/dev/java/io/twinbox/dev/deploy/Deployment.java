@@ -2,6 +2,7 @@ package io.twinbox.dev.deploy;
 
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Terraform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,10 +109,12 @@ public record Deployment(Templates templates) {
 
   private void addReconcileAccount() throws IOException {
     String entry = MODULE + "^ *%TOPIC% *= *\\{";
-    Pattern isSet = Pattern.compile(templates.fill(entry) + "[^}]*\\breconcile *=");
     for (Path dir : environments()) {
       Path file = dir.resolve("main.tf");
-      if (!isSet.matcher(Environment.withoutComments(file)).find()) {
+      if (Terraform.read(file)
+          .entry(templates.topic())
+          .flatMap(it -> it.get("reconcile"))
+          .isEmpty()) {
         edit(
             file,
             entry + "[^}]*\\bdatasets *= *\\[[^]]*]\\R",

@@ -6,7 +6,8 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
-import io.twinbox.serve.Folder;
+import io.twinbox.project.Project;
+import io.twinbox.project.Terraform;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -24,13 +26,9 @@ import java.util.stream.Stream;
 public final class DeploymentCheck {
 
   private static final String OVERLAY = "kustomization.yaml";
-  private static final String NOT_EMPTY = " *=(?! *\\[\\s*])";
-
-  /** Matches a Terraform list of string literals, but not a computed list. */
-  private static final String LITERAL_LIST = " *= *\\[((?:[\\s,]|\"[^\"$]*+\")*+)]";
-
   private static final Pattern PREFIX = Pattern.compile("(?m)^namePrefix: *['\"]?([\\w-]+)-");
 
+  private final Project project;
   private final Path folder;
   private final String overlay;
   private final List<Finding> mistakes = new ArrayList<>();
@@ -41,14 +39,15 @@ public final class DeploymentCheck {
    */
   private final boolean isServed;
 
-  private DeploymentCheck(Path folder, boolean isServed) {
+  private DeploymentCheck(Project project, Path folder, boolean isServed) {
+    this.project = project;
     this.isServed = isServed;
     this.folder = folder;
-    this.overlay = withoutHashComments(folder.resolve(OVERLAY));
+    this.overlay = Environment.withoutComments(folder.resolve(OVERLAY));
   }
 
-  public static List<Finding> check(Path folder, Consumer<Finding> warnings) {
-    DeploymentCheck check = new DeploymentCheck(folder, false);
+  public static List<Finding> check(Project project, Path folder, Consumer<Finding> warnings) {
+    DeploymentCheck check = new DeploymentCheck(project, folder, false);
     Matcher prefix = PREFIX.matcher(check.overlay);
     Set<Finding> found = new LinkedHashSet<>();
     boolean hasPods = check.overlay.contains("k8s/processes/") && prefix.find();
@@ -60,7 +59,7 @@ public final class DeploymentCheck {
       String path = check.pathFrom(environment.dir().resolveSibling("topics"));
       if (environment.hasCloudRun() && !path.startsWith("..")) {
         String name = hasPods ? prefix.group(1) : Templates.prefix(path.replace('/', '-'));
-        new DeploymentCheck(folder, true).checkTerraform(environment, name, found::add);
+        new DeploymentCheck(project, folder, true).checkTerraform(environment, name, found::add);
       }
     }
     found.forEach(warnings);
@@ -68,7 +67,7 @@ public final class DeploymentCheck {
   }
 
   public static Map<String, String> accounts(Path folder) {
-    DeploymentCheck check = new DeploymentCheck(folder, false);
+    DeploymentCheck check = new DeploymentCheck(Project.in(List.of(folder)), folder, false);
     Matcher prefix = PREFIX.matcher(check.overlay);
     Map<String, String> accounts = new HashMap<>();
     if (prefix.find()) {
@@ -99,8 +98,7 @@ public final class DeploymentCheck {
       checkReconcile(warnings);
     } else if (!Folders.totals(folder).isEmpty()
         && environments().stream().noneMatch(Environment::hasCloudRun)
-        && !TopicSettings.isSet(
-            TopicSettings.read(folder, Map.of()), "twinbox.reconcile.scheduled")) {
+        && !TopicSettings.isSet(project.settings(folder), "twinbox.reconcile.scheduled")) {
       mistakes.add(
           finding(
               folder.resolve(OVERLAY),
@@ -109,7 +107,7 @@ public final class DeploymentCheck {
     }
     Path settings = folder.resolve("topic.properties");
     if (overlay.contains("components/scale-")
-        && has(withoutHashComments(settings), "^(topic|subscription)\\.name(?!=\\S)")) {
+        && has(Environment.withoutComments(settings), "^(topic|subscription)\\.name(?!=\\S)")) {
       mistakes.add(
           finding(
               settings,
@@ -132,9 +130,7 @@ public final class DeploymentCheck {
   }
 
   private List<Environment> environments() {
-    return Folders.project(folder).stream()
-        .flatMap(project -> Environment.in(project).stream())
-        .toList();
+    return Folders.project(folder).stream().flatMap(top -> Environment.in(top).stream()).toList();
   }
 
   private void checkProject(String name, Consumer<Finding> warnings) {
@@ -143,7 +139,7 @@ public final class DeploymentCheck {
     for (Environment environment : all) {
       Path deploy = environment.dir();
       if (has(
-          withoutHashComments(deploy.resolve(OVERLAY)),
+          Environment.withoutComments(deploy.resolve(OVERLAY)),
           Pattern.quote(pathFrom(deploy)) + "/?(?![\\w/.-])")) {
         isListed = true;
         checkTerraform(environment, name, warnings);
@@ -165,21 +161,20 @@ public final class DeploymentCheck {
    */
   private void checkTerraform(Environment environment, String name, Consumer<Finding> warnings) {
     Path file = environment.dir().resolve("main.tf");
-    String terraform = withoutHashComments(file);
-    String entry = "(?<![\\w-])\"?" + Pattern.quote(name) + "\"? *= *\\{";
-    String subscription = Folder.readNames(folder).subscription();
-    boolean hasDatasets = has(terraform, entry + "[^}]*reconcile_datasets" + NOT_EMPTY);
-    boolean hasAccount = hasDatasets || has(terraform, entry + "[^}]*reconcile *= *true");
+    Terraform entry = Terraform.read(file).entry(name).orElse(null);
+    String subscription = project.folder(folder).subscription();
+    boolean hasDatasets = entry != null && hasItems(entry, "reconcile_datasets");
+    boolean hasAccount = hasDatasets || (entry != null && entry.text("reconcile").equals("true"));
     boolean readsBigQuery = !TotalsFiles.in(folder).stream().allMatch(TotalsFiles::isInPostgres);
     String missing = null;
-    if (!has(terraform, entry)) {
+    if (entry == null) {
       missing = "a topic or consumer with the key " + name;
-    } else if (runs("produce") && !has(terraform, entry + "[^}]*\\bdatasets" + NOT_EMPTY)) {
+    } else if (runs("produce") && !hasItems(entry, "datasets")) {
       missing = "the datasets that the query of %s reads".formatted(name);
     } else if (runs("consume")
         && subscription.matches("[^$]+")
         && !name.equals(subscription)
-        && !has(terraform, entry + "[^}]*\"" + Pattern.quote(subscription) + "\"")) {
+        && !entry.text("subscription").contains('"' + subscription + '"')) {
       missing = "subscription = \"%s\" for %s".formatted(subscription, name);
     } else if (reconciles() && !readsBigQuery && !hasAccount && !isServed) {
       missing = "reconcile = true for " + name;
@@ -195,25 +190,27 @@ public final class DeploymentCheck {
     }
     if (missing != null && Files.exists(file)) {
       warnings.accept(finding(file, "This file seems to lack " + missing, "Add that."));
-    } else {
+    } else if (entry != null) {
       checkDatasets(environment, entry, warnings);
     }
-    if (runs("consume") && has(terraform, entry)) {
+    if (runs("consume") && entry != null) {
       checkRetention(environment, entry);
     }
   }
 
-  private void checkRetention(Environment environment, String entry) {
+  private static boolean hasItems(Terraform entry, String list) {
+    return entry.get(list).filter(it -> !it.strings().equals(Optional.of(List.of()))).isPresent();
+  }
+
+  private void checkRetention(Environment environment, Terraform entry) {
     Path file = environment.dir().resolve("main.tf");
-    Matcher given =
-        Pattern.compile(entry + "[^}]*\\bretention_days *= *(\\w+)")
-            .matcher(withoutHashComments(file));
-    String days = given.find() ? given.group(1) : "7";
+    String days = entry.get("retention_days").map(Terraform::text).orElse("7");
     Map<String, String> variables = environment.variables();
     String setting =
         variables.getOrDefault(
             "TWINBOX_SUBSCRIPTION_RETENTION",
-            SubscriptionProperties.of(TopicSettings.read(folder, new HashMap<>(variables)))
+            SubscriptionProperties.of(
+                    TopicSettings.with(project.settings(folder), new HashMap<>(variables)))
                 .retention());
     if (days.matches("\\d+") && !setting.equals(days + "d")) {
       mistakes.add(
@@ -225,27 +222,27 @@ public final class DeploymentCheck {
     }
   }
 
-  private void checkDatasets(Environment environment, String entry, Consumer<Finding> warnings) {
+  private void checkDatasets(Environment environment, Terraform entry, Consumer<Finding> warnings) {
     Path file = environment.dir().resolve("main.tf");
-    String terraform = withoutHashComments(file);
     for (Path query : Destination.queries(folder)) {
       boolean isTotals = !query.endsWith("query.sql");
       String input = isTotals ? "reconcile_datasets" : "datasets";
-      Matcher list = Pattern.compile(entry + "[^}]*\\b" + input + LITERAL_LIST).matcher(terraform);
-      if (!(isTotals ? reconciles() : runs("produce")) || !list.find()) {
+      Optional<Terraform> list = entry.get(input).filter(it -> it.strings().isPresent());
+      if (!(isTotals ? reconciles() : runs("produce")) || list.isEmpty()) {
         continue;
       }
-      String listed = list.group(1);
-      Matcher ofQuery =
-          Pattern.compile(entry + "[^}]*\\bdatasets" + LITERAL_LIST).matcher(terraform);
-      listed += ofQuery.find() ? ofQuery.group(1) : "";
-      String own = environment.googleProject() + ".";
+      List<String> listed =
+          Stream.of(input, "datasets")
+              .flatMap(name -> entry.get(name).flatMap(Terraform::strings).stream())
+              .flatMap(List::stream)
+              .toList();
       for (String dataset : environment.datasets(query)) {
-        if (!listed.replace('"' + own, "\"").contains('"' + dataset + '"')) {
+        if (!listed.contains(dataset)
+            && !listed.contains(environment.googleProject() + "." + dataset)) {
           warnings.accept(
               new Finding(
                   file.toString(),
-                  Finding.line(terraform, list.start(1)),
+                  list.get().line(),
                   "%s reads the dataset %s, to which Terraform gives no access"
                       .formatted(query, dataset),
                   "Add \"%s\" to %s.".formatted(dataset, input)));
@@ -271,10 +268,6 @@ public final class DeploymentCheck {
 
   private static boolean has(String text, String pattern) {
     return Pattern.compile(pattern, Pattern.MULTILINE).matcher(text).find();
-  }
-
-  private static String withoutHashComments(Path file) {
-    return Files.isRegularFile(file) ? TopicFile.read(file).replaceAll("#.*", "") : "";
   }
 
   private static Finding finding(Path file, String problem, String remedy) {

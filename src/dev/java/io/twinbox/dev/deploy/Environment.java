@@ -1,7 +1,6 @@
 package io.twinbox.dev.deploy;
 
 import io.twinbox.check.DeployedVariables;
-import io.twinbox.check.Kustomization;
 import io.twinbox.config.QueryText;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
@@ -9,14 +8,14 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import io.twinbox.produce.query.QueryTables;
+import io.twinbox.project.Kustomization;
+import io.twinbox.project.Terraform;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -50,12 +49,12 @@ public record Environment(Path dir) {
   /** Returns migrate_with from main.tf, which selects the service account that owns the tables. */
   public String migrateWith() {
     Path file = dir.resolve("main.tf");
-    Matcher key = Pattern.compile("migrate_with *= *\"([\\w-]+)\"").matcher(withoutComments(file));
-    if (!key.find()) {
+    String key = Terraform.read(file).text("migrate_with");
+    if (!key.matches("\"[\\w-]+\"")) {
       throw new IllegalArgumentException(
           "In %s, write migrate_with as a name in quotes.".formatted(file));
     }
-    return key.group(1);
+    return key.replace("\"", "");
   }
 
   /** Returns the other environments that share at least one topic or consumer with this one. */
@@ -126,9 +125,10 @@ public record Environment(Path dir) {
   }
 
   public static String withoutComments(Path file) {
-    return Files.isRegularFile(file)
-        ? TopicFile.read(file).replaceAll("#.*|(?m)(?<!\\S)//.*", "")
-        : "";
+    if (Folders.name(file).contains(".tf")) {
+      return Terraform.read(file).file();
+    }
+    return Files.isRegularFile(file) ? TopicFile.read(file).replaceAll("#.*", "") : "";
   }
 
   @Override

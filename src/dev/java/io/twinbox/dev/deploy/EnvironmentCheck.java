@@ -2,7 +2,6 @@ package io.twinbox.dev.deploy;
 
 import static io.twinbox.dev.deploy.Environment.withoutComments;
 
-import io.twinbox.check.Kustomization;
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
@@ -12,6 +11,8 @@ import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import io.twinbox.produce.query.QueryTables;
 import io.twinbox.produce.query.TableName;
+import io.twinbox.project.Kustomization;
+import io.twinbox.project.Terraform;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Finds where one environment, such as staging, would use another environment's resources. */
@@ -292,13 +294,16 @@ public final class EnvironmentCheck {
         new ArrayList<>(
             find(
                 "\"lineage\": *\"[^\"]+", withoutComments(one.dir().resolve("terraform.tfstate"))));
-    for (String backend :
-        find("\\b(backend *\"(?!local)\\w+\"|workspaces) *\\{[^}]*", terraform(one))) {
-      states.add(
-          find("\\b(bucket|prefix|key|name|address) *= *\"[^\"]*", backend).stream()
-              .map(setting -> setting.replaceAll("[ /]", ""))
-              .sorted()
-              .collect(Collectors.joining()));
+    for (Path file : Folders.list(one.dir(), "*.tf")) {
+      Stream.of("backend", "workspaces")
+          .flatMap(Terraform.read(file)::all)
+          .filter(it -> !it.text().startsWith("\"local"))
+          .map(it ->
+              Stream.of("bucket", "prefix", "key", "name", "address")
+                  .map(it::text)
+                  .collect(Collectors.joining())
+                  .replace("/", ""))
+          .forEach(states::add);
     }
     states.removeIf(String::isEmpty);
     return states;

@@ -171,18 +171,6 @@ public final class AdminSession implements AutoCloseable {
     return report.toString();
   }
 
-  /**
-   * Returns whether the migration Job must run to give the role twinbox_reconcile access to
-   * Twinbox's tables. That role was introduced later than the others, so it may still lack access.
-   * Only the Job can grant it, because the Job's user owns the tables.
-   */
-  public boolean needsMigrate() {
-    return Boolean.FALSE.equals(
-        jdbc.queryForObject(
-            "SELECT has_table_privilege('twinbox_reconcile', to_regclass('transactional_inbox'), 'SELECT')",
-            Boolean.class));
-  }
-
   private Set<String> objects() {
     return new HashSet<>(
         jdbc.queryForList(SqlResources.read("io/twinbox/local/schema/objects.sql"), String.class));

@@ -1,7 +1,7 @@
 package io.twinbox.call.request;
 
+import io.twinbox.expression.Expr;
 import io.twinbox.expression.Format;
-import io.twinbox.expression.Template;
 import io.twinbox.expression.Texts;
 import io.twinbox.route.camel.Steps;
 import java.util.HashSet;
@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.ProcessorDefinition;
@@ -23,10 +23,6 @@ import org.apache.camel.model.language.ExpressionDefinition;
 public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
 
   static final String BODY = "body";
-
-  private static final Pattern REFERENCE =
-      Pattern.compile(
-          "(?U)\\b(?:body\\[?|(variable|header|exchangeProperty)(?:s|As)?[.:\\[(]'?([\\w-]+))");
 
   private static final Map<String, Format> URL_HEADERS =
       Map.of(
@@ -86,27 +82,38 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
     return names;
   }
 
+  /**
+   * Returns the names that an expression reads. A field of the body is not the whole body. This
+   * decides how the values in a key are written, so its results must not change.
+   */
   public static List<String> readBy(ExpressionDefinition value) {
-    String text = Steps.text(value);
-    return readBy(text.isEmpty() ? "" : value.getLanguage() + "." + text);
+    return Steps.asSimple(value).isPresent() ? readBy(Steps.tree(value)) : List.of();
   }
 
-  public static List<String> readBy(String expression) {
-    return REFERENCE
-        .matcher(expression)
-        .results()
-        .map(name -> name.group(1) == null ? name.group() : name.group(1) + "." + name.group(2))
+  public static List<String> readBy(Expr value) {
+    return value
+        .all(Expr.Read.class)
+        .map(it ->
+            it.root().equals(BODY)
+                    && (it.source().contains("body[") || !value.source().contains(BODY))
+                ? "field"
+                : it.root())
         .toList();
   }
 
-  public List<String> functions(ExpressionDefinition value) {
+  /** Returns the values that a template inserts, and that have to be escaped. */
+  public List<Expr> functions(ExpressionDefinition value) {
     return value != null && "simple".equals(value.getLanguage())
-        ? Template.functions(camel, text(value))
+        ? Expr.of(text(value)).values()
         : List.of();
   }
 
   public String outline(ExpressionDefinition value) {
-    return functions(value).stream().reduce(text(value), (text, f) -> text.replace(f, "_"));
+    return functions(value).isEmpty()
+        ? text(value)
+        : Expr.of(text(value)).pieces().stream()
+            .map(piece -> piece.isTrusted() ? piece.source() : "_")
+            .collect(Collectors.joining());
   }
 
   private String text(ExpressionDefinition value) {

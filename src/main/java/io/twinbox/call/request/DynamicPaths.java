@@ -1,11 +1,12 @@
 package io.twinbox.call.request;
 
 import com.google.common.base.Strings;
-import io.twinbox.expression.Names;
+import io.twinbox.expression.Expr;
 import io.twinbox.route.camel.Steps;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.LineNumberAware;
@@ -23,12 +24,11 @@ import org.apache.camel.model.language.SimpleExpression;
  */
 public final class DynamicPaths {
 
-  /** Matches the fixed beginning of a URL, its path, and any fixed options. */
+  /**
+   * Matches the fixed beginning of a URL, its path, and any fixed options. $ stands for a value.
+   */
   private static final Pattern URL =
-      Pattern.compile(
-          "((?:https?://)?(?:\\{\\{[^{}]*}}|[^$?/{])+)(/(?:"
-              + Names.FUNCTION
-              + "|[^?])*+)(\\?[^$]*)?");
+      Pattern.compile("((?:https?://)?(?:\\{\\{[^{}]*}}|[^$?/{])+)(/[^?]*+)(\\?[^$]*)?");
 
   private DynamicPaths() {}
 
@@ -43,9 +43,18 @@ public final class DynamicPaths {
       if (step instanceof ToDynamicDefinition toD
           && toD.getDisabled() == null
           && !(toD.getParent() instanceof MulticastDefinition)) {
-        Matcher url = URL.matcher(String.valueOf(toD.getUri()));
+        String uri = String.valueOf(toD.getUri());
+        Matcher url =
+            URL.matcher(
+                Expr.of(uri).pieces().stream()
+                    .map(it ->
+                        it instanceof Expr.Text ? it.source() : "$".repeat(it.source().length()))
+                    .collect(Collectors.joining()));
         if (url.matches() && Steps.name(url.group(1), camel).matches("https?:.+")) {
-          replace(toD, url.group(2), url.group(1) + Strings.nullToEmpty(url.group(3)));
+          replace(
+              toD,
+              uri.substring(url.start(2), url.end(2)),
+              url.group(1) + Strings.nullToEmpty(url.group(3)));
         }
       }
     }

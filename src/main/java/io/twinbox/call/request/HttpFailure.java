@@ -142,6 +142,14 @@ final class HttpFailure {
     if (Throwables.getRootCause(failure) instanceof URISyntaxException invalid) {
       return "The URL is not valid: " + invalid.getReason();
     }
+    if (Causes.any(
+        failure,
+        cause ->
+            cause instanceof SSLHandshakeException
+                && String.valueOf(cause.getMessage()).contains("handshake_failure"))) {
+      return Causes.describe(failure)
+          + ". The server may need a client certificate, or offer only ciphers that Twinbox does not use, such as those with CBC";
+    }
     if (!(Throwables.getRootCause(failure) instanceof HttpOperationFailedException response)) {
       return Causes.describe(failure)
           .replaceFirst("Invalid url: .*", "The URL is not valid: It has no scheme or no host");

@@ -71,8 +71,7 @@ public final class HttpSteps {
 
   private static Watcher watcher(CamelContext camel, NamedNode step) {
     return switch (step.getShortName()) {
-      case "to" ->
-          request(camel, ((ToDefinition) step).getUri(), ((ToDefinition) step).getVariableSend());
+      case "to" -> request(camel, step, ((ToDefinition) step).getVariableSend());
       case "log" -> LOG;
       case "enrich" -> enrich(camel, (EnrichDefinition) step);
       case "setHeader" -> headers(List.of((SetHeaderDefinition) step));
@@ -102,7 +101,8 @@ public final class HttpSteps {
     };
   }
 
-  private static Watcher request(CamelContext camel, String endpoint, String sentVariable) {
+  private static Watcher request(CamelContext camel, NamedNode step, String sentVariable) {
+    String endpoint = Steps.uri(step);
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
     if (!uri.startsWith("http")) {
       return uri.startsWith("log:")
@@ -112,8 +112,8 @@ public final class HttpSteps {
               : OwnBody::markIfReplaced;
     }
     RequestOptions options = RequestOptions.of(camel, endpoint);
-    return Credential.passedOn(
-        exchange -> RequestSequence.of(exchange).request(exchange, options, sentVariable)::end);
+    return Credential.passedOn(exchange ->
+        RequestSequence.of(exchange).request(step, exchange, options, sentVariable)::end);
   }
 
   /**
@@ -121,7 +121,7 @@ public final class HttpSteps {
    * next request may send the resulting body, because it is no longer just a leftover response.
    */
   private static Watcher enrich(CamelContext camel, EnrichDefinition step) {
-    Watcher request = request(camel, step.getExpression().getExpression(), step.getVariableSend());
+    Watcher request = request(camel, step, step.getVariableSend());
     if (request == null || step.getAggregationStrategy() == null) {
       return request;
     }

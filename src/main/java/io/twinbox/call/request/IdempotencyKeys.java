@@ -35,9 +35,9 @@ public final class IdempotencyKeys {
   private static final Pattern OWN_HEADER =
       Pattern.compile("(?i)(?!" + HEADER + "$).*idempoten.*key|PayPal-Request-Id");
 
-  private static final Pattern TOKEN_URL =
-      Pattern.compile(
-          "(?i)/(oauth2?/[^?]*|(?<!payments/|charges/)(access_?|get-?)?token|login|sign-?in|auth(enticate)?)/?(\\?|$)");
+  /** Matches the field of an OAuth2 token request in a form, a query, JSON or a `map`. */
+  private static final Pattern GRANT_TYPE =
+      Pattern.compile("(^|[?&({,\"])\\s*grant_type\"?\\s*[=:,]");
 
   /** Matches notes that a service stores, and in which it does not look for a key. */
   private static final Pattern METADATA = Pattern.compile("(?i)metadata\\W[^)}&]*");
@@ -88,7 +88,7 @@ public final class IdempotencyKeys {
   }
 
   public static boolean fetchesToken(String url, String body) {
-    return TOKEN_URL.matcher(url).find() || body.contains("grant_type");
+    return GRANT_TYPE.matcher(url).find() || GRANT_TYPE.matcher(body).find();
   }
 
   /**

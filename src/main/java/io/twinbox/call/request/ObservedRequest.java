@@ -62,6 +62,7 @@ public final class ObservedRequest {
   private String tokenResponse;
   private HttpOperationFailedException errorResponse;
   private String tooLarge;
+  private boolean mayBeDamaged;
 
   /** The request as it was sent, with the credentials that the HTTP client has added. */
   private ClassicHttpRequest sent;
@@ -78,6 +79,11 @@ public final class ObservedRequest {
 
   boolean isLookup() {
     return "GET".equals(method) || "HEAD".equals(method);
+  }
+
+  /** Returns whether the response may have bytes that are invalid in its charset. */
+  boolean mayBeDamaged() {
+    return mayBeDamaged;
   }
 
   boolean hasBody() {
@@ -193,6 +199,7 @@ public final class ObservedRequest {
     hasBody = request.getEntity() != null;
     beforeSending.accept(request);
     Answer answer = send(request, chain, new Transfer(scope, limit, reserveHeap));
+    mayBeDamaged = answer.body.mayBeDamaged;
     if (answer.body.excess() != null) {
       tooLarge =
           "The service answered %d, but its response %s"

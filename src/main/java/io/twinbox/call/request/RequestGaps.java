@@ -1,6 +1,7 @@
 package io.twinbox.call.request;
 
 import io.twinbox.expression.Absent;
+import io.twinbox.expression.Expr;
 import org.apache.camel.Exchange;
 import org.apache.camel.support.ExchangeHelper;
 
@@ -21,7 +22,7 @@ final class RequestGaps {
 
   /** Notes the expression that has set the body. */
   void requireBody(String source) {
-    requiresBody = !source.equals("${null}");
+    requiresBody = !Expr.of(source).is("null");
     allowsNull = Absent.isIntended(source);
   }
 

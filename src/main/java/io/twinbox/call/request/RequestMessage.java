@@ -1,5 +1,6 @@
 package io.twinbox.call.request;
 
+import com.google.common.collect.Maps;
 import io.twinbox.call.request.WithheldValues.Sent;
 import io.twinbox.call.request.WithheldValues.Withheld;
 import io.twinbox.expression.Texts;
@@ -51,6 +52,10 @@ final class RequestMessage {
     ownQuery = message.getHeader(Exchange.HTTP_RAW_QUERY);
     Queries.merge(message, options.query());
     headers = new CaseInsensitiveMap(message.getHeaders());
+    // Camel's own headers are not sent, and a key that works must not change.
+    Maps.filterKeys(
+            headers, name -> !name.startsWith("Camel") && !Texts.KEY_NAME.matcher(name).find())
+        .forEach(Texts.of(exchange)::requireTextIn);
   }
 
   private Object bodyToSend(RequestOptions options) {

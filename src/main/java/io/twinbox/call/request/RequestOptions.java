@@ -22,7 +22,7 @@ import org.apache.camel.support.EndpointHelper;
  * @param allowsAnyKey whether the route says that the request's idempotency keys need no check
  * @param deletesWithBody whether a DELETE has the body, or null if the URI does not say
  */
-record RequestOptions(
+public record RequestOptions(
     String method,
     String query,
     boolean expectsConflict,
@@ -41,7 +41,7 @@ record RequestOptions(
 
   private static final Pattern FINAL_OPTION = Pattern.compile("[?&]" + FINAL + "=([^&]*)");
 
-  static RequestOptions of(CamelContext camel, String written) {
+  public static RequestOptions of(CamelContext camel, String written) {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, written);
     HttpEndpoint endpoint = camel.getEndpoint(written, HttpEndpoint.class);
     return new RequestOptions(

@@ -1,5 +1,6 @@
 package io.twinbox.call.request;
 
+import com.google.protobuf.ByteString;
 import io.twinbox.config.ConditionalOnRouteSet;
 import java.util.Collection;
 import java.util.Map;
@@ -7,7 +8,9 @@ import java.util.function.Consumer;
 import org.apache.camel.Exchange;
 import org.apache.camel.Message;
 import org.apache.camel.ProducerTemplate;
+import org.apache.camel.StreamCache;
 import org.apache.camel.support.DefaultExchange;
+import org.apache.camel.support.ExchangeHelper;
 import org.springframework.stereotype.Component;
 
 /** Runs the consumer's {@code call.camel.yaml}. */
@@ -43,7 +46,11 @@ public class RequestRunner {
     String text =
         body instanceof Map || body instanceof Collection
             ? BodyEncoder.toJson(body)
-            : answer.getBody(String.class);
+            : body instanceof byte[] || body instanceof StreamCache
+                ? ResponseText.decode(
+                    ByteString.copyFrom(answer.getBody(byte[].class)),
+                    ExchangeHelper.getCharset(answer.getExchange()))
+                : answer.getBody(String.class);
     return text == null ? "" : text.replace('\0', ' ');
   }
 }

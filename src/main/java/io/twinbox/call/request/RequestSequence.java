@@ -8,8 +8,12 @@ import io.twinbox.expression.Texts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.camel.Exchange;
 import org.apache.camel.ExchangePropertyKey;
+import org.apache.camel.NamedNode;
 import org.apache.commons.io.function.IORunnable;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.HttpHeaders;
@@ -59,11 +63,12 @@ public final class RequestSequence {
   private final CallReport report = new CallReport();
   private Object payload;
   private boolean mayHaveBeenMade;
-  private boolean hasSucceeded;
+  private final Set<NamedNode> succeeded = new HashSet<>();
   private boolean isSuccessRecorded;
   private boolean hasRequested;
   private boolean hasSent;
   private boolean hasSetBody;
+  private boolean mayHaveDamagedText;
 
   /** A failure that ends the call, even if the route catches it. */
   private Exception fatal;
@@ -155,7 +160,8 @@ public final class RequestSequence {
   }
 
   /** Begins a request. If sentVariable is not null, it names the variable that is the body. */
-  Request request(Exchange exchange, RequestOptions options, String sentVariable) throws Exception {
+  Request request(NamedNode step, Exchange exchange, RequestOptions options, String sentVariable)
+      throws Exception {
     if (fatal == null
         && options.ownClient()
         && (atMostOnce
@@ -168,7 +174,7 @@ public final class RequestSequence {
       // example, it must not try a second payment provider if the first may have charged the card.
       throw fatal;
     }
-    if (hasSucceeded && !isSuccessRecorded) {
+    if (hasSucceeded() && !isSuccessRecorded) {
       database.partlyDone();
       isSuccessRecorded = true;
     }
@@ -178,7 +184,7 @@ public final class RequestSequence {
     }
     throttle.awaitSlot();
     hasRequested = true;
-    return new Request(exchange, options);
+    return new Request(step, exchange, options);
   }
 
   RequestGaps gaps() {
@@ -222,7 +228,11 @@ public final class RequestSequence {
 
   /** Whether a request other than a GET or a HEAD has succeeded. */
   public boolean hasSucceeded() {
-    return hasSucceeded;
+    return !succeeded.isEmpty();
+  }
+
+  public Set<NamedNode> succeededSteps() {
+    return succeeded;
   }
 
   /** Whether the call has ended with an outage of a host that the route does not name itself. */
@@ -260,6 +270,7 @@ public final class RequestSequence {
 
   /** One HTTP request of a call. The outcomes of all requests decide the outcome of the call. */
   final class Request {
+    private final NamedNode step;
 
     private final Exchange exchange;
     private final RequestOptions options;
@@ -268,7 +279,8 @@ public final class RequestSequence {
         new ObservedRequest(this::beforeSending, throttle::reserveHeap);
     private SentKeys.Use keys;
 
-    private Request(Exchange exchange, RequestOptions options) {
+    private Request(NamedNode step, Exchange exchange, RequestOptions options) {
+      this.step = step;
       this.exchange = exchange;
       this.options = options;
       this.message = new RequestMessage(exchange, key, options);
@@ -278,6 +290,9 @@ public final class RequestSequence {
     private void beforeSending(ClassicHttpRequest request) {
       if (request.getMethod().matches("POST|PATCH") && !options.allowsAnyKey()) {
         locally(() -> keys = sentKeys.check(request));
+      }
+      if (mayHaveDamagedText) {
+        locally(() -> ResponseText.requireIntact(request));
       }
       admit(request);
       locally(() -> Credential.fill(request, message.headers));
@@ -329,6 +344,7 @@ public final class RequestSequence {
       ObservedRequest.CURRENT.remove();
       report.lastRequest = localFailure == null ? observed : report.lastRequest;
       recordOutcome();
+      mayHaveDamagedText |= observed.mayBeDamaged();
       if (observed.tooLarge() != null && !options.ignoresBody()) {
         withholdResponse();
       }
@@ -366,7 +382,7 @@ public final class RequestSequence {
       Exception rejected = exchange.getException();
       if (serviceMayHaveActed(rejected)) {
         mayHaveBeenMade = true;
-        hasSucceeded |= failure == null;
+        succeeded.addAll(failure == null ? List.of(step) : List.of());
         lookups.confirm();
         sentKeys.add(keys);
         if (atMostOnce && rejected != null && HttpFailure.status(rejected) / 100 != 4) {

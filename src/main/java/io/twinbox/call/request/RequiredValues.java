@@ -3,9 +3,10 @@ package io.twinbox.call.request;
 import static io.twinbox.expression.Absent.Reason.OPTIONAL;
 
 import io.twinbox.expression.Absent;
+import io.twinbox.expression.Expr;
 import io.twinbox.expression.Texts;
 import io.twinbox.expression.UnmatchedXPaths;
-import io.twinbox.route.camel.XPathValues;
+import io.twinbox.expression.XPathValues;
 import io.twinbox.route.camel.Steps;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +22,7 @@ import org.apache.camel.Expression;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.SplitDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.model.language.SimpleExpression;
 import org.apache.camel.model.language.SingleInputTypedExpressionDefinition;
 import org.apache.camel.model.language.XPathExpression;
 
@@ -41,6 +43,11 @@ public final class RequiredValues {
     for (ProcessorDefinition<?> step : steps) {
       Steps.assignments(step).forEach((name, value) -> watch(camel, value, name));
       Steps.body(step).forEach(body -> watch(camel, body, Assignments.BODY));
+      // As in Simple, a header or a variable that is a condition by itself must have one reading.
+      Steps.conditions(step).stream()
+          .filter(it -> NAMES_ONE_VALUE.contains(it.getLanguage()))
+          .forEach(
+              it -> it.setExpressionType(new SimpleExpression(Steps.asSimple(it).orElseThrow())));
       if (step instanceof SplitDefinition split) {
         watch(camel, split.getExpression(), SPLIT);
       }
@@ -56,9 +63,9 @@ public final class RequiredValues {
     // A step may compute the name of its header or variable.
     Expression name = camel.resolveLanguage("simple").createExpression(target);
     Function<Exchange, String> nameIn =
-        target.contains("${")
-            ? exchange -> name.evaluate(exchange, String.class)
-            : exchange -> target;
+        Expr.of(target) instanceof Expr.Text
+            ? exchange -> target
+            : exchange -> name.evaluate(exchange, String.class);
     Steps.decorate(
         camel,
         value,

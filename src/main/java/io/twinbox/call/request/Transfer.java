@@ -33,6 +33,7 @@ final class Transfer {
   private long deadlineNanos;
   private ByteString body = ByteString.EMPTY;
   private String excess;
+  boolean mayBeDamaged;
 
   Transfer(ExecChain.Scope scope, DataSize limit, LongConsumer reserveHeap) {
     this.scope = scope;
@@ -61,6 +62,7 @@ final class Transfer {
         read(entity);
         ContentType type = ContentType.parseLenient(entity.getContentType());
         if (ResponseText.isText(type)) {
+          mayBeDamaged = !body.isValidUtf8();
           body = ResponseText.toUtf8(body, type);
           if (type != null
               && type.getParameter("charset") != null

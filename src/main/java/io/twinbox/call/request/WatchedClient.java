@@ -5,6 +5,7 @@ import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.StandIn;
 import io.twinbox.errors.StartupException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -87,6 +88,8 @@ final class WatchedClient extends HttpComponent {
     }
     // RequestMessage empties the body of a DELETE, unless a step has set it.
     parameters.put("deleteWithBody", true);
+    // Status 207 says that each item has a result of its own, which may be a rejection.
+    parameters.putIfAbsent("okStatusCodeRange", "200-206,208-299");
     return super.createEndpoint(uri, remaining, parameters);
   }
 
@@ -145,7 +148,13 @@ final class WatchedClient extends HttpComponent {
     SharedToken token =
         getParameter(parameters, CACHES, Boolean.class, false) ? token(parameters) : null;
     String audience = getAndRemoveParameter(parameters, "oauth2Audience", String.class);
+    // Without a selector, the client would take the proxy of Java's system properties.
+    ProxySelector proxies =
+        getParameter(parameters, "useSystemProperties", Boolean.class, false)
+            ? ProxySelector.getDefault()
+            : ProxySelector.of(null);
     return super.createHttpClientBuilder(uri, parameters, options)
+        .setProxySelector(proxies)
         .addExecInterceptorFirst(
             ObservedRequest.NAME,
             (request, scope, chain) ->

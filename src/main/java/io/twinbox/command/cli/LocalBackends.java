@@ -2,6 +2,7 @@ package io.twinbox.command.cli;
 
 import io.twinbox.command.test.TestDatabase;
 import io.twinbox.errors.Finding;
+import io.twinbox.project.Project;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ public interface LocalBackends {
   void withRows(Path folder, Consumer<String> notes, Consumer<Map<String, Object>> work);
 
   /** Checks that the project's Kustomize and Terraform files deploy the folder correctly. */
-  List<Finding> checkDeployment(Path folder, Consumer<Finding> warnings);
+  List<Finding> checkDeployment(Project project, Path folder, Consumer<Finding> warnings);
 
   /** Reports resources that are shared between environments, such as staging and production. */
   default List<Finding> checkEnvironments(

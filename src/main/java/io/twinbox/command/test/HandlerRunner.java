@@ -6,16 +6,15 @@ import ch.qos.logback.classic.LoggerContext;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.call.IdempotentCaller;
+import io.twinbox.check.Rules;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.consume.DeadLetters;
 import io.twinbox.consume.MessageKey;
 import io.twinbox.errors.Causes;
-import io.twinbox.errors.Finding;
-import io.twinbox.errors.StartupException;
 import io.twinbox.pubsub.Messages;
+import io.twinbox.route.Booking;
 import io.twinbox.route.ConsumerFolder;
-import io.twinbox.route.HandlerSql;
 import io.twinbox.route.TopicCamel;
 import io.twinbox.route.UnsetSettings;
 import java.nio.file.Path;
@@ -50,10 +49,13 @@ final class HandlerRunner implements AutoCloseable {
     UnsetSettings.of(folder, settings).fillForTest(settings);
     call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
 
-    folder.guard(database.connection, null);
-    ConnectionCallback<List<Finding>> mistakes =
-        session -> new HandlerSql(folder.statements(), session).mistakes(folder.checksStatements());
-    StartupException.throwIfAny(database.jdbc.getJdbcOperations().execute(mistakes));
+    folder.read(database.connection, null);
+    ConnectionCallback<Object> check =
+        session -> {
+          folder.readSql(session);
+          return Rules.check(folder);
+        };
+    database.jdbc.getJdbcOperations().execute(check);
     bindBeansOfApply();
     folder.loadApply();
     folder.startWithCamel();
@@ -169,6 +171,7 @@ final class HandlerRunner implements AutoCloseable {
     Exchange exchange = camel.getEndpoint("direct:apply").createExchange();
     Messages.copy(message(event), exchange.getMessage());
     exchange.setVariable(IdempotentCaller.RESPONSE, response);
+    Booking.expect(exchange, makesCalls() && call.needsBooking());
     setRole(role);
     Exception failure =
         camel.createProducerTemplate().send("direct:apply", exchange).getException();

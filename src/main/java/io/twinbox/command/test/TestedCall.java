@@ -84,6 +84,8 @@ final class TestedCall {
   private final boolean atMostOnce;
   private List<Request> requests;
   private Response response;
+  private final ConsumerFolder folder;
+  private RequestSequence last;
 
   /**
    * Replaces the external service with a stub. Settings from outside topic.properties may be
@@ -91,6 +93,7 @@ final class TestedCall {
    */
   TestedCall(CamelContext camel, ConsumerFolder folder, Environment settings) {
     this.camel = camel;
+    this.folder = folder;
     atMostOnce =
         Binder.get(settings).bind("twinbox.consume.repeat-call", Duration.class).get().isZero();
     for (String scheme : List.of("http", "https")) {
@@ -104,6 +107,15 @@ final class TestedCall {
         .map(Setting::name)
         .filter(name -> TopicSettings.inFile(settings, name).isEmpty())
         .forEach(name -> secrets.put(name, name));
+  }
+
+  /**
+   * Returns whether the handler has to act on the last call. Each call is asked about only once.
+   */
+  boolean needsBooking() {
+    boolean isNeeded = last != null && folder.booking().isNeededAfter(last.succeededSteps());
+    last = null;
+    return isNeeded;
   }
 
   private ClassicHttpResponse answer(ClassicHttpRequest request) throws IOException, HttpException {
@@ -133,12 +145,11 @@ final class TestedCall {
       Lookups.Database tables) {
     response = answer;
     requests = received;
+    last = new RequestSequence(key, false, atMostOnce, tables);
     camel.getPropertiesComponent().setLocalProperties(secrets);
     try {
       return new RequestRunner(camel.createProducerTemplate())
-          .run(
-              request -> Messages.copy(message, request),
-              new RequestSequence(key, false, atMostOnce, tables));
+          .run(request -> Messages.copy(message, request), last);
     } finally {
       camel.getPropertiesComponent().setLocalProperties(null);
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A comparison in WHERE, ON, HAVING or QUALIFY. */
-record Condition(Select select, List<Token> tokens, List<Use> uses) {
-  static final String COMPARISON = "[<>]=?|=|BETWEEN";
+public record Condition(Select select, List<Token> tokens, List<Use> uses) {
+  public static final String COMPARISON = "[<>]=?|=|BETWEEN";
 
   static List<Condition> allOf(Select query) {
     List<Condition> conditions = new ArrayList<>();
@@ -26,7 +26,7 @@ record Condition(Select select, List<Token> tokens, List<Use> uses) {
           && part.get(0).inside() != null
           && !part.get(0).isQuery()) {
         conditions.addAll(in(select, part.get(0).inside()));
-      } else if (part.stream().anyMatch(token -> token.is(COMPARISON))) {
+      } else if (part.stream().flatMap(Token::all).anyMatch(token -> token.is(COMPARISON))) {
         conditions.add(new Condition(select, part, select.trace(part)));
       }
     }

@@ -1,10 +1,11 @@
 package io.twinbox.produce.query;
 
-import static io.twinbox.produce.query.QueryCheck.CLOCK;
-import static io.twinbox.produce.query.QueryCheck.has;
+import static io.twinbox.produce.query.Select.Use.has;
+import static io.twinbox.produce.query.Token.CLOCK;
 
 import com.google.common.collect.Iterables;
 import io.twinbox.files.SqlText;
+import io.twinbox.files.Waiver;
 import io.twinbox.produce.query.Select.Use;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -57,7 +58,7 @@ public final class QueryDelay {
     return Condition.allOf(select).stream()
         .filter(it -> has(clockSide(it), CLOCK) && !has(clockSide(it), ".*_ADD|\\+"))
         .filter(it -> Use.shareColumn(it.uses(), watermark))
-        .filter(it -> !QueryCheck.isOnPurpose(query, sql.line(it.tokens().get(0).position())))
+        .filter(it -> !Waiver.isOnLine(query, sql.line(it.tokens().get(0).position())))
         .map(it -> delay(it, sql))
         .max(Comparator.naturalOrder());
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The outline of a query: its clauses, the queries that it reads, and what its columns are computed
@@ -30,6 +31,28 @@ public final class Select {
           .collect(Collectors.toSet());
     }
 
+    public static boolean has(List<Use> uses, String pattern) {
+      return uses.stream().anyMatch(use -> use.token().is(pattern));
+    }
+
+    /** Returns what stands in this call's OVER, or null if it has none. */
+    public List<Token> window() {
+      if (next == null || !next.is("OVER")) {
+        return null;
+      }
+      // Where a window has a name, all the named ones stand for it.
+      return next.inside() != null
+          ? next.inside()
+          : select.clause("WINDOW").stream()
+              .filter(it -> it.inside() != null)
+              .flatMap(it -> it.inside().stream())
+              .toList();
+    }
+
+    public boolean isIn(List<Use> uses) {
+      return uses.stream().anyMatch(other -> other.token.equals(token));
+    }
+
     public static boolean shareColumn(List<Use> some, List<Use> others) {
       return !Collections.disjoint(columns(some), columns(others));
     }
@@ -40,6 +63,7 @@ public final class Select {
 
   private final Map<String, List<Token>> clauses = new HashMap<>();
   private final Map<String, Select> named;
+  private final boolean isPipe;
   private final List<Select> branches = new ArrayList<>();
   private final List<Column> columns = new ArrayList<>();
 
@@ -58,7 +82,9 @@ public final class Select {
 
   private Select(List<Token> all, Map<String, Select> outer) {
     named = new HashMap<>(outer);
-    List<Token> tokens = readWith(all);
+    List<Token> written = readWith(all);
+    List<Token> tokens = Pipes.asSelect(written);
+    isPipe = !tokens.equals(written);
     int end = Token.indexOf(tokens, token -> token.is("ORDER|LIMIT"));
     List<List<Token>> parts = branches(tokens.subList(0, end));
     if (parts.size() > 1 || (parts.size() == 1 && parts.get(0).get(0).isQuery())) {
@@ -71,6 +97,9 @@ public final class Select {
     readClauses(tokens);
     readSources();
     Token.split(clause("SELECT"), ",").forEach(this::readColumn);
+    if (columns.isEmpty()) {
+      columns.add(new Column("*", List.of(new Token("*", 0, 0, null))));
+    }
     clauses.values().forEach(this::readSubqueries);
   }
 
@@ -186,6 +215,16 @@ public final class Select {
     return clauses.getOrDefault(keyword, List.of());
   }
 
+  /** Returns whether an ORDER BY orders the result, and not only a subquery. */
+  public boolean isOrdered() {
+    // In pipe syntax, later operators keep the order.
+    Stream<Select> inner =
+        isPipe
+            ? sources.values().stream().limit(1)
+            : branches.stream().filter(_ -> branches.size() == 1);
+    return !clause("ORDER").isEmpty() || inner.anyMatch(it -> it != null && it.isOrdered());
+  }
+
   public List<Column> columns() {
     return columns;
   }
@@ -198,7 +237,7 @@ public final class Select {
     return branches;
   }
 
-  List<Select> inputs() {
+  public List<Select> inputs() {
     List<Select> inputs = new ArrayList<>(branches);
     sources.values().stream().filter(source -> source != null).forEach(inputs::add);
     inputs.addAll(filters);

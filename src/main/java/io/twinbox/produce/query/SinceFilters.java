@@ -1,9 +1,9 @@
 package io.twinbox.produce.query;
 
-import static io.twinbox.produce.query.QueryCheck.AGGREGATE;
-import static io.twinbox.produce.query.QueryCheck.has;
-import static io.twinbox.produce.query.QueryCheck.names;
+import static io.twinbox.produce.query.Select.Use.has;
+import static io.twinbox.produce.query.Token.AGGREGATE;
 import static io.twinbox.produce.query.Token.SINCE;
+import static io.twinbox.produce.query.Token.names;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Finds the conditions that hide a table's older rows from a SELECT, also through subqueries. */
-final class SinceFilters {
+public final class SinceFilters {
   private final Map<Select, Multimap<String, Condition>> known = new HashMap<>();
 
   /** Returns, by table alias, the conditions that filter a SELECT's rows by {@code @since}. */
-  Multimap<String, Condition> of(Select select) {
+  public Multimap<String, Condition> of(Select select) {
     Multimap<String, Condition> filters = known.get(select);
     if (filters != null) {
       return filters;

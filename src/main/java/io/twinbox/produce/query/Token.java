@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A word, an operator, a function call or a pair of parentheses in a BigQuery query. Comments and
@@ -23,6 +24,11 @@ public record Token(String text, int position, int end, List<Token> inside) {
 
   /** Matches the query parameter `since`. */
   public static final String SINCE = "@SINCE";
+
+  public static final String UNTIL = "@UNTIL";
+  public static final String CLOCK = "CURRENT_(TIMESTAMP|DATETIME|DATE|TIME)";
+  public static final String AGGREGATE =
+      "SUM|COUNT|COUNTIF|AVG|MIN|MAX|(MIN|MAX)_BY|ANY_VALUE|\\w+_AGG|(LOGICAL|BIT)_(AND|OR|XOR)|APPROX_.*|(STDDEV|VAR|COVAR|PERCENTILE)_.*|STDDEV|VARIANCE|CORR";
 
   private static final String NAME = "(?:`[^`]*+`|\\w++)";
   private static final Pattern TOKEN =
@@ -93,6 +99,25 @@ public record Token(String text, int position, int end, List<Token> inside) {
     }
     List<Token> last = before.subList(Math.max(0, before.size() - 3), before.size());
     return last.stream().anyMatch(token -> token.is("INTERVAL"));
+  }
+
+  public static Stream<Token> names(List<Token> tokens) {
+    return split(tokens, "AS").stream()
+        .limit(1)
+        .flatMap(List::stream)
+        .flatMap(token -> token.inside() == null ? Stream.of(token) : names(token.inside()))
+        .filter(Token::isName);
+  }
+
+  public String written() {
+    return is("@.*") ? text.toLowerCase(Locale.ROOT) : text + "()";
+  }
+
+  /** Returns this token and all inside it, except those of subqueries. */
+  public Stream<Token> all() {
+    return inside == null || isQuery()
+        ? Stream.of(this)
+        : Stream.concat(Stream.of(this), inside.stream().flatMap(Token::all));
   }
 
   public boolean is(String pattern) {

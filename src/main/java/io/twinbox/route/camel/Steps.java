@@ -1,6 +1,8 @@
 package io.twinbox.route.camel;
 
 import io.twinbox.errors.UriPath;
+import io.twinbox.expression.Expr;
+import io.twinbox.files.Waiver;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +31,9 @@ import org.apache.camel.model.SetVariablesDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.TryDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.model.language.MethodCallExpression;
 import org.apache.camel.model.language.SimpleExpression;
+import org.apache.camel.model.language.SingleInputTypedExpressionDefinition;
 import org.apache.camel.util.StringHelper;
 
 public final class Steps {
@@ -41,11 +45,15 @@ public final class Steps {
   }
 
   public static String name(String uri, CamelContext camel) {
+    return name(resolve(uri, camel));
+  }
+
+  public static String resolve(String text, CamelContext camel) {
     try {
-      return name(camel.resolvePropertyPlaceholders(uri));
+      return camel.resolvePropertyPlaceholders(text);
     } catch (IllegalArgumentException e) {
       // Keep the placeholder of a missing setting. Validation of the step reports it.
-      return name(uri);
+      return text;
     }
   }
 
@@ -115,7 +123,7 @@ public final class Steps {
 
   public static List<ExpressionDefinition> body(ProcessorDefinition<?> step) {
     // Include `to`, because a `to` step with a `language:` URI sets the body from an expression.
-    return step.getShortName().matches("setBody|transform|to") ? expressions(step) : List.of();
+    return is(step, "setBody", "transform", "to") ? expressions(step) : List.of();
   }
 
   /** Returns a step's own expressions, excluding the expressions of nested steps. */
@@ -158,6 +166,58 @@ public final class Steps {
     };
   }
 
+  /**
+   * Returns the tree of an expression. Another language, such as XPath, counts as a function of its
+   * input, and a Java method as one of its arguments.
+   */
+  public static Expr tree(ExpressionDefinition value) {
+    String text = text(value);
+    return switch (value) {
+      case null -> new Expr.Text("");
+      case MethodCallExpression bean ->
+          Expr.of(
+              "${bean:%s %s %s}"
+                  .formatted(bean.getBeanTypeName(), bean.getRef(), bean.getMethod()));
+      case ExpressionDefinition _ when value.getLanguage().equals("constant") ->
+          new Expr.Text(text);
+      default ->
+          asSimple(value)
+              .map(Expr::of)
+              .orElseGet(() ->
+                  new Expr.Call(
+                      text,
+                      value.getLanguage(),
+                      List.of(new Expr.Text(text), Expr.of(input(value))),
+                      List.of()));
+    };
+  }
+
+  private static String input(ExpressionDefinition value) {
+    String source =
+        value instanceof SingleInputTypedExpressionDefinition query ? query.getSource() : null;
+    return source == null
+        ? "${body}"
+        : "${%s}"
+            .formatted(
+                source.contains(":")
+                    ? source.replace("property:", "exchangeProperty:")
+                    : "variable." + source);
+  }
+
+  /** Returns the conditions of a step. A `choice` has one for each `when`. */
+  public static List<ExpressionDefinition> conditions(ProcessorDefinition<?> step) {
+    return is(step, "choice", "filter", "validate") ? expressions(step) : List.of();
+  }
+
+  public static boolean is(NamedNode step, String... kinds) {
+    return List.of(kinds).contains(step.getShortName());
+  }
+
+  /** Returns whether the step's note waives the rules that can be waived. */
+  public static boolean isWaived(ProcessorDefinition<?> step) {
+    return Waiver.isIn(step.getNote());
+  }
+
   /** Decorates an expression without changing the source text that the console shows. */
   public static void decorate(
       CamelContext camel, ExpressionDefinition value, UnaryOperator<Expression> wrapper) {
@@ -170,7 +230,7 @@ public final class Steps {
     String text = expression.getExpression();
     return switch (expression.getLanguage()) {
       case "constant" -> text;
-      case "simple" -> text.matches("(?s).*\\$(simple)?\\{.*") ? null : text;
+      case "simple" -> Expr.of(text) instanceof Expr.Text ? text : null;
       default -> null;
     };
   }

@@ -4,7 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
 import io.twinbox.expression.Absent;
-import io.twinbox.route.camel.XPathValues;
+import io.twinbox.expression.XPathValues;
 import io.twinbox.route.sql.SqlParameters.Placeholder;
 import io.twinbox.route.sql.tree.Catalog;
 import io.twinbox.route.sql.tree.SqlModel;

@@ -1,5 +1,6 @@
 package io.twinbox.route.sql;
 
+import io.twinbox.expression.ExprReader;
 import io.twinbox.files.SqlText;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,10 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
       if (end < code.length() && isMark(code.charAt(end), mark)) {
         Matcher name = NAME.matcher(sql).region(end + 1, sql.length());
         if (name.lookingAt()) {
-          end = name.group(2).endsWith("{") ? closingBrace(sql, name.end()) : name.end();
+          end =
+              name.group(2).endsWith("{")
+                  ? ExprReader.endOfFunction(sql, name.start(2))
+                  : name.end();
           all.add(
               new Placeholder(
                   colon, end, sql.substring(name.start(2), end), name.group(1) != null));
@@ -81,16 +85,6 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
 
   private static boolean isMark(char c, char mark) {
     return c == mark || c == '?';
-  }
-
-  private static int closingBrace(String sql, int start) {
-    int depth = 1;
-    int i = start;
-    while (i < sql.length() && depth > 0) {
-      depth += sql.charAt(i) == '{' ? 1 : sql.charAt(i) == '}' ? -1 : 0;
-      i++;
-    }
-    return i;
   }
 
   /** Returns the positions of jsonb's operator {@code ?}, which JDBC would take for a parameter. */

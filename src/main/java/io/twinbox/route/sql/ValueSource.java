@@ -1,11 +1,10 @@
 package io.twinbox.route.sql;
 
 import io.twinbox.expression.Absent;
+import io.twinbox.expression.Expr;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
@@ -17,10 +16,6 @@ final class ValueSource {
 
   private static final String EARLIER_BODIES = "twinboxEarlierBodies";
 
-  private static final Pattern PATH =
-      Pattern.compile(
-          "(?U)\\$(?:simple)?\\{(body|(?:header|variable|exchangeProperty)\\.\\w+)((?:\\[[\\w-]+])+)}");
-
   private final String name;
 
   /** The outermost object of a nested field, such as the body in <code>${body[a][b]}</code>. */
@@ -31,9 +26,9 @@ final class ValueSource {
 
   ValueSource(String name) {
     this.name = name;
-    Matcher path = PATH.matcher(name);
-    root = path.matches() ? new ValueSource("${" + path.group(1) + "}") : null;
-    keys = root == null ? List.of() : List.of(path.group(2).substring(1).split("]\\[?"));
+    Expr.Read field = Expr.of(name) instanceof Expr.Read read && read.isField() ? read : null;
+    keys = field == null ? List.of() : field.keys();
+    root = keys.isEmpty() ? null : new ValueSource("${" + field.root() + "}");
   }
 
   /** Records the current body before an SQL statement runs, as the result may replace the body. */
@@ -90,7 +85,8 @@ final class ValueSource {
 
   /** Returns whether the route has marked this value with `optional`, here or where it was set. */
   boolean isOptional(Exchange exchange) {
-    String inner = name.replaceFirst("^\\$\\{(.*)}$", "$1");
+    String inner =
+        Expr.of(name) instanceof Expr.Read read && read.path().isEmpty() ? read.root() : name;
     return Absent.isIntended(name)
         || Stream.of(inner, "header." + inner, "variable." + inner)
             .anyMatch(it -> Absent.storedIn(it, name, exchange).reason() == Absent.Reason.OPTIONAL);

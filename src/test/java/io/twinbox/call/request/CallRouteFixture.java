@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.check.Rules;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.TopicFile;
@@ -131,7 +132,7 @@ abstract class CallRouteFixture {
       throw new UncheckedIOException(e);
     }
     ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
-    List<Finding> warnings = folder.guard(unused, null);
+    List<Finding> warnings = Rules.guard(folder, unused, null);
     folder.start();
     return warnings;
   }

@@ -2,6 +2,7 @@ package io.twinbox.call.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.errors.Finding;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.ConnectionCallback;
 
@@ -62,7 +64,7 @@ class KeysTest extends CallRouteFixture {
     String call = route(steps + " ;; $POST");
 
     assertThat(mistakes(call)).singleElement().asString().contains("can change between attempts");
-    for (String free : List.of("?httpMethod=PUT", "/oauth/token", "?allowAnyKey=true")) {
+    for (String free : List.of("?httpMethod=PUT", "?grant_type=password", "?allowAnyKey=true")) {
       assertThat(mistakes(call + free)).isEmpty();
     }
     allowSharedKeys();
@@ -83,7 +85,8 @@ class KeysTest extends CallRouteFixture {
         "split: {simple: '${body}', steps: [setBody: {simple: '${map(metadata, ${map(request_id, ${body[sku]})})}'}, $POST]}",
         "setBody: {simple: '${map(idempotency_key, 7b0f3ec5)}'} ;; $POST",
         "setBody: {simple: '${map(idempotency_key, $EVENT)}'} ;; $POST ;; setBody: {simple: '${map(idempotency_key, $EVENT)}'} ;; $KEY '$EVENT/b'} ;; $OTHER",
-        "to: PROVIDER/payments/token ;; $POST",
+        "to: PROVIDER/oauth/token ;; $POST",
+        "setBody: {constant: '{\"note\": \"my grant_type\"}'} ;; $POST ;; $OTHER",
         "setHeader: {name: Idempotency-Key, constant: '$EVENT/a'} ;; $POST",
         "split: {simple: '${body}', steps: [$KEY 'line-$INDEX'}, $POST]}"
       })
@@ -99,12 +102,14 @@ class KeysTest extends CallRouteFixture {
   @ValueSource(
       strings = {
         "setHeader: {name: X-Time, simple: '${date:now:ss}'} ;; setHeader: {name: X-Signature, simple: '${hash($EVENT.${header.X-Time})}'} ;; $POST",
-        "setBody: {simple: '${map(idempotency_key, $EVENT, at, ${date:now:ss}, id, ${header.a})}'} ;; $KEY '${body[id]}'} ;; $POST",
-        "$KEY '${uuid}'} ;; to: PROVIDER/a?httpMethod=GET ;; $KEY '${header.a}'} ;; setBody: {constant: '{}'} ;; $POST",
+        "setBody: {simple: '${map(idempotency_key, $EVENT, at, ${date:now:ss}, id, ${header.a})}', note: on purpose} ;; $KEY '${body[id]}'} ;; $POST",
+        "$KEY '${uuid}'} ;; to: PROVIDER/a?httpMethod=GET ;; $KEY '${header.a}', note: on purpose} ;; setBody: {constant: '{}'} ;; $POST",
         "setHeader: {name: X-Request-Id, simple: '${uuid}'} ;; log: '${header.X-Request-Id}' ;; removeHeader: X-Request-Id ;; $POST",
-        "to: {uri: 'sql:SELECT id, now() AS at FROM a WHERE b < now()?outputType=SelectOne', variableReceive: a} ;; $KEY '${variable.a[id]}'} ;; $POST",
-        "to: {uri: 'sql:SELECT id, now() AS at FROM a WHERE b < now()?outputType=SelectOne', variableReceive: données} ;; $KEY '${variable.données[id]}'} ;; $POST",
+        "to: {uri: 'sql:SELECT id, now() AS at FROM a WHERE b < now()?outputType=SelectOne', variableReceive: a} ;; $KEY '$EVENT/${variable.a[id]}'} ;; $POST",
+        "to: {uri: 'sql:SELECT id, now() AS at FROM a WHERE b < now()?outputType=SelectOne', variableReceive: données} ;; $KEY '$EVENT/${variable.données[id]}'} ;; $POST",
         "$PAYPAL '$EVENT/a'} ;; $POST ;; $PAYPAL '$EVENT/b'} ;; $OTHER",
+        "$KEY '${hash($EVENT)}'} ;; $POST",
+        "to: 'sql:SELECT now() AS at?outputType=SelectOne' ;; $POST",
         "setBody: {simple: '${map(idempotency_key, $EVENT/a)}'} ;; $POST ;; setBody: {simple: '{\"idempotency_key\": \"$EVENT/b\"}'} ;; $OTHER",
         "setBody: {constant: grant_type=password} ;; to: PROVIDER/auth ;; $POST",
         "to: PROVIDER/search?allowAnyKey=true ;; to: PROVIDER/search?allowAnyKey=true ;; $POST",
@@ -122,11 +127,36 @@ class KeysTest extends CallRouteFixture {
     assertThat(provider.requests()).isNotEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          key-without-event | $PARSE ;; $KEY 'refund-${body[order_id]}'}
+          key-without-event | $PAYPAL '${hash(${header.order})}'}
+          key-without-event | setBody: {simple: '${map(idempotency_key, ${header.order})}'}
+          key-without-event | $KEY '${header.order} ?: $EVENT'}
+          key-without-event | $KEY '$EVENT'} ;; filter: {header: a, steps: [$KEY '${header.order}'}]}
+          changing-request  | setBody: {simple: '${map(customerTransactionId, ${uuid})}'}
+          changing-request  | setVariable: {name: a, simple: '${date:now:HHmmss}'} ;; setBody: {simple: '<pay ref="${variable.a}"/>'}
+          changing-request  | setHeader: {name: CamelHttpPath, simple: '/transfers/${random(1000)}'}
+          changing-request  | setBody: {simple: '${map(a, ${uuid})}'} ;; marshal: {json: {}}
+          """)
+  void aRequestThatCouldMergeTwoEventsOrRepeatOneIsRefusedUnlessItIsWaived(
+      String rule, String steps) {
+    assertThat(mistakes(route(steps + " ;; $POST")))
+        .extracting(Finding::rule)
+        .containsExactly(rule);
+    assertThat(mistakes(route(steps + " ;; to: {uri: PROVIDER/a, note: On purpose}"))).isEmpty();
+    assertThat(mistakes(route(steps + " ;; $POST?httpMethod=PUT"))).isEmpty();
+  }
+
   @Test
   void keysThatOnlyAMessageShowsToBeSharedFailTheCall() {
     payload = "{\"invoice\": \"7\", \"payout\": \"7\"}";
     String steps =
-        "$PARSE ;; setVariable: {name: a, simple: '${body}'} ;; $KEY '${body[invoice]}'} ;; $POST ;; $KEY '${variable.a[payout]}'} ;; $OTHER";
+        "$PARSE ;; setVariable: {name: a, simple: '${body}'} ;; $KEY '${body[invoice]}', note: on purpose} ;; $POST ;; $KEY '${variable.a[payout]}', note: on purpose} ;; $OTHER";
 
     assertThat(failure(route(steps))).hasMessageContaining("same idempotency key");
     assertThat(request().path()).isEqualTo("/charges");

@@ -35,7 +35,7 @@ class MissingFieldsTest extends CallRouteFixture {
           ${variable.order[id]}   | setHeader: {name: CamelHttpPath, simple: "/a-FIELD"}
           ${body.get('amout')}    | setBody: {simple: "${map(a, FIELD)}"}
           ${variable.odrer[name]} | setBody: {simple: "${map(a, FIELD)}"}
-          ${header.Idempotency}   | setHeader: {name: Idempotency-Key, simple: "FIELD/charge"}
+          ${header.Idempotency}   | setHeader: {name: Idempotency-Key, simple: "FIELD/charge", note: on purpose}
           ${body[id]}             | setVariable: {name: html, simple: "<p>FIELD</p>"}
           """)
   void aRequestWithAMissingFieldIsSentOnlyIfTheFieldIsOptional(String field, String step) {

@@ -33,7 +33,7 @@ class NullHeadersTest extends CallRouteFixture {
   @ValueSource(
       strings = {
         "- log: ${header.coupon}\n" + REMOVE,
-        "- setBody: {simple: '${exchangeId} has no header coupon'}\n" + REMOVE,
+        "- setBody: {simple: '${routeId} has no header coupon'}\n" + REMOVE,
         "- filter: {simple: '${header.coupon} == null', steps: [setHeader: {name: coupon, constant: none}]}\n",
         "- setHeader: {name: coupon, simple: \"${header.coupon} ?: 'none'\"}\n",
         "- setHeader: {name: coupon, simple: '${optional(${header.coupon})}'}\n",
@@ -58,7 +58,10 @@ class NullHeadersTest extends CallRouteFixture {
         "- doTry: {steps: [to: PROVIDER/a], doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: coupon]}]}\n"
             + NEXT_KEY
             + CHARGE,
-        COPY + REMOVE + "- setHeader: {name: Idempotency-Key, variable: code}\n" + CHARGE,
+        COPY
+            + REMOVE
+            + "- setHeader: {name: Idempotency-Key, variable: code, note: on purpose}\n"
+            + CHARGE,
         COPY + REMOVE + "- setHeader: {name: CamelHttpPath, variable: code}\n" + CHARGE,
         "- setHeader: {name: CamelHttpPath, simple: '/a/${header.coupon}/b'}\n" + REMOVE + CHARGE,
         "- setBody: {simple: '${map(a, ${headerAs(coupon,String)})}'}\n" + REMOVE + CHARGE,

@@ -181,7 +181,12 @@ class RandomTemplatesTest extends CallRouteFixture {
   }
 
   private Part<String> text() throws IOException {
-    return switch (random.nextInt(5)) {
+    return switch (random.nextInt(7)) {
+      case 5 -> new Part<>(store(withDefaults()), v -> v);
+      case 6 ->
+          new Part<>(
+              keep("<p>" + withDefaults() + " ${properties:provider.key} </p>"),
+              v -> "<p>" + HtmlEscapers.htmlEscaper().escape(v) + " sk_test </p>");
       case 0 -> new Part<>(keep("${variable.v}"), v -> v);
       case 1 -> new Part<>(keep("Order:" + keep("${variable.v}!")), v -> "Order:" + v + "!");
       case 2 -> new Part<>(store("\"${variable.v}\" & Co"), v -> "\"" + v + "\" & Co");
@@ -193,6 +198,24 @@ class RandomTemplatesTest extends CallRouteFixture {
               keep("<p>" + keep("<b>${variable.v}</b>") + "</p>"),
               v -> "<p><b>" + HtmlEscapers.htmlEscaper().escape(v) + "</b></p>");
     };
+  }
+
+  /** Returns the customer's text, behind or before settings and variables that are not set. */
+  private String withDefaults() {
+    List<String> unset =
+        List.of(
+            "${env.NO_SUCH_NICK}",
+            "${sys.no.such.nick}",
+            "${sysenv.NO_SUCH_NICK}",
+            "${header.none}");
+    String before =
+        random
+            .ints(random.nextInt(3), 0, unset.size())
+            .mapToObj(i -> unset.get(i) + " ?: ")
+            .collect(Collectors.joining());
+    return before
+        + "${variable.v}"
+        + (random.nextBoolean() ? " ?: ${properties:provider.key}" : "");
   }
 
   private String keep(String template) throws IOException {

@@ -33,7 +33,9 @@ class RequestValuesTest extends CallRouteFixture {
             Collectors.joining(
                 "\n- ",
                 "- unmarshal: {json: {}}\n- ",
-                steps.contains("PROVIDER") ? "" : "\n- to: PROVIDER/send?httpMethod=POST"));
+                steps.contains("PROVIDER")
+                    ? ""
+                    : "\n- to: {uri: 'PROVIDER/send?httpMethod=POST', note: Odd keys on purpose}"));
   }
 
   private static String yaml(String step) {

@@ -1,6 +1,7 @@
 package io.twinbox.call.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hashing;
 import com.sun.net.httpserver.HttpServer;
@@ -44,6 +45,24 @@ class ResponseTextTest extends CallRouteFixture {
         .startsWith(text.substring(0, 1))
         .endsWith(text.substring(text.lastIndexOf(isJson ? "{" : "<name")));
     assertThat(respond(type, body, readName)).isEqualTo("Müller");
+  }
+
+  @Test
+  void aResponseWithInvalidBytesSucceedsButCannotBeUsed() throws IOException {
+    byte[] body = "{\"name\":\"Müller\"}".getBytes(StandardCharsets.ISO_8859_1);
+    String response = respond("application/json", body, "");
+
+    assertThatThrownBy(() -> ResponseText.requireIntact(response))
+        .hasMessageContaining("invalid in its charset");
+    assertThatThrownBy(() ->
+            respond(
+                "application/json",
+                body,
+                "- unmarshal: {json: {}}\n- setBody: {simple: '${map(a, ${body[name]})}'}\n"
+                    + NEXT_KEY
+                    + CHARGE))
+        .hasMessageContaining("invalid in its charset");
+    assertThat(provider.requests()).isEmpty();
   }
 
   @Test

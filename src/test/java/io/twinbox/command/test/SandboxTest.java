@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.check.FolderCheck;
+import io.twinbox.project.Project;
 import io.twinbox.testing.Checks;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -110,7 +111,10 @@ public class SandboxTest extends TwinboxTest {
         """
             .formatted(Committer.class.getName()));
 
-    assertThat(TopicTests.check(new FolderCheck(topicDir, warning -> {}), jdbc.getDataSource()))
+    assertThat(
+            TopicTests.check(
+                new FolderCheck(Project.in(List.of(topicDir)), topicDir, warning -> {}),
+                jdbc.getDataSource()))
         .filteredOn(mistake -> !Checks.isAboutSettings(mistake))
         .asString()
         .containsAnyOf("Twinbox never commits here", "in a read-only transaction");

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.check.Rules;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.pubsub.Messages;
@@ -100,7 +101,7 @@ class SqlParameterBinderTest {
     Files.writeString(topicDir.resolve("handle.camel.yaml"), HANDLER);
     camel = TopicCamel.create(new MockEnvironment(), database);
     ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
-    folder.guard(database, null);
+    Rules.guard(folder, database, null);
     folder.start();
     camel.start();
     handler = camel.createProducerTemplate();

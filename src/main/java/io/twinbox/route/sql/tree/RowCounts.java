@@ -3,6 +3,7 @@ package io.twinbox.route.sql.tree;
 import static java.util.stream.Collectors.toMap;
 
 import io.twinbox.files.SqlText;
+import io.twinbox.files.Waiver;
 import io.twinbox.route.sql.tree.Analysis.Query;
 import io.twinbox.route.sql.tree.Assumption.Truth;
 import io.twinbox.route.sql.tree.Words.WithQuery;
@@ -18,8 +19,6 @@ import java.util.Set;
  * of a statement's main part, so a write in WITH can be checked only if that count depends on it.
  */
 public final class RowCounts {
-
-  private static final String WAIVER = "on purpose";
 
   /** A write in WITH that can change no row unnoticed, and its position in the SQL. */
   public record Unchecked(String name, int position) {}
@@ -42,7 +41,7 @@ public final class RowCounts {
     List<Words> texts = Words.statements(sql.toString());
     List<WithQuery> written = texts.stream().flatMap(it -> it.withQueries().stream()).toList();
     Set<WithQuery> waived = new HashSet<>();
-    for (int comment : sql.commentsWith(WAIVER)) {
+    for (int comment : Waiver.in(sql)) {
       waived.add(ownerOf(comment, written, sql));
     }
     for (int i = 0; i < Math.min(texts.size(), model.statements.size()); i++) {
@@ -51,7 +50,7 @@ public final class RowCounts {
   }
 
   public static boolean hasWaiver(SqlText sql) {
-    return !sql.commentsWith(WAIVER).isEmpty();
+    return !Waiver.in(sql).isEmpty();
   }
 
   /** Returns whether SQL has any write that may have to change a row. */

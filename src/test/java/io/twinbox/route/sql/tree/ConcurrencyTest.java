@@ -7,6 +7,7 @@ import static org.mockito.Mockito.mock;
 
 import io.twinbox.check.FolderCheck;
 import io.twinbox.errors.RetryException;
+import io.twinbox.project.Project;
 import io.twinbox.route.RunMode;
 import io.twinbox.route.sql.tree.Concurrency.Mode;
 import io.twinbox.testing.TwinboxTest;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -224,7 +226,7 @@ class ConcurrencyTest {
     Files.writeString(
         dir.resolve("topic.properties"),
         level == null ? "" : "spring.datasource.hikari.transaction-isolation=TRANSACTION_" + level);
-    FolderCheck check = new FolderCheck(dir, _ -> {});
+    FolderCheck check = new FolderCheck(Project.in(List.of(dir)), dir, _ -> {});
 
     Object mistakes = check.mistakes(database);
 

@@ -1,0 +1,30 @@
+package io.twinbox.check;
+
+import io.twinbox.call.walk.Request;
+import io.twinbox.call.walk.Symbols;
+
+/**
+ * An idempotency key lacks the event's id, so two events can have the same key, and the service
+ * would act on only one.
+ *
+ * <pre>{@code
+ * refused call: setHeader: {name: Idempotency-Key, simple: "refund-${header.order_id}"}
+ * accepted call: setHeader: {name: Idempotency-Key, simple: "refund-${header.Idempotency-Key}"}
+ * both call: to: https://pay.example/charges
+ * }</pre>
+ */
+final class KeyWithoutEvent implements Rule.Waivable {
+
+  @Override
+  public void request(Request request, Report report) {
+    if (request.needsKey()
+        && !request.hasKeyWith(Symbols.OF_EVENT)
+        && !report.hasMistakeAt(request.step())) {
+      report
+          .at(request)
+          .add(
+              "this request's idempotency key lacks the event's id, so of two events with the same key, such as two refunds of one order, the service would act on only one",
+              "In a new call, build it from `${header.Idempotency-Key}`. Do not change a key that is in production and differs for each event, because a retry would then be made twice.");
+    }
+  }
+}

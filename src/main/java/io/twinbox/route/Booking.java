@@ -1,0 +1,132 @@
+package io.twinbox.route;
+
+import io.twinbox.call.request.ResponseText;
+import io.twinbox.call.walk.Request;
+import io.twinbox.errors.RetryException;
+import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.expression.Expr;
+import io.twinbox.files.SqlText;
+import io.twinbox.route.camel.Steps;
+import io.twinbox.route.camel.WatchedStep;
+import io.twinbox.route.sql.SqlParameters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.apache.camel.AsyncProcessor;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Exchange;
+import org.apache.camel.NamedNode;
+import org.apache.camel.Processor;
+import org.apache.camel.component.sql.SqlEndpoint;
+import org.apache.camel.model.BeanDefinition;
+import org.apache.camel.model.ConvertVariableDefinition;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ToDefinition;
+import org.apache.camel.model.UnmarshalDefinition;
+
+/**
+ * Fails a message whose call has had an effect, if the handler then neither writes nor reads the
+ * response. The customer would be charged without a ledger entry.
+ *
+ * @param requests the call's requests that may have an effect
+ */
+public record Booking(List<Request> requests) {
+
+  private static final String PROPERTY = "twinboxUnbooked";
+  private static final String SKIPPED =
+      "The call has had an effect, but the handler has skipped the event, so nothing would record it. Give the call the handler's condition. Then undo the effect and run inbox-discard, or change the handler and run inbox-replay. If the request is meant for such events too, put it into `filter: {constant: true, steps: [...]}`";
+
+  public boolean isNeededAfter(Set<NamedNode> succeeded) {
+    return requests.stream().anyMatch(it -> it.needsBooking() && succeeded.contains(it.step()));
+  }
+
+  /** A stored response does not say which of the requests have been sent. */
+  public boolean isNeededAfterAnyEffect() {
+    return !requests.isEmpty() && requests.stream().allMatch(Request::needsBooking);
+  }
+
+  public static void expect(Exchange exchange, boolean isNeeded) {
+    // The parts of a split get copies of the properties, which share this object.
+    exchange.setProperty(PROPERTY, isNeeded ? new AtomicBoolean(true) : null);
+  }
+
+  /** Returns whether a step runs Java code or a statement, other than a lookup. */
+  public static boolean writes(ProcessorDefinition<?> step, CamelContext camel) {
+    String uri = Steps.name(Steps.uri(step), camel);
+    if (uri.startsWith("sql") && camel.getEndpoint(Steps.uri(step)) instanceof SqlEndpoint sql) {
+      boolean keepsResult =
+          sql.getOutputHeader() != null
+              || (step instanceof ToDefinition to && to.getVariableReceive() != null);
+      return !keepsResult
+          || !new SqlText(sql.getQuery()).code().matches("(?isU)\\s*SELECT\\b.*\\bFROM\\b.*");
+    }
+    return Steps.is(step, "bean", "process", "script")
+        || Stream.of("jdbc", "bean", "class").anyMatch(uri::startsWith);
+  }
+
+  public static boolean readsResponse(ProcessorDefinition<?> step, CamelContext camel) {
+    List<Expr> values = new ArrayList<>(Steps.expressions(step).stream().map(Steps::tree).toList());
+    if (step instanceof BeanDefinition bean) {
+      values.add(Expr.of(String.valueOf(bean.getMethod())));
+    } else if (Steps.name(Steps.uri(step), camel).startsWith("sql")
+        && camel.getEndpoint(Steps.uri(step)) instanceof SqlEndpoint sql) {
+      SqlParameters.of(sql.getQuery(), '#').all().stream()
+          .map(value ->
+              "response".equals(value.name())
+                  ? "${variable.response}"
+                  : String.valueOf(value.name()))
+          .forEach(name -> values.add(Expr.of(name)));
+    }
+    String sent =
+        switch (step) {
+          case ToDefinition to -> to.getVariableSend();
+          case UnmarshalDefinition unmarshal -> unmarshal.getVariableSend();
+          case ConvertVariableDefinition convert -> convert.getName();
+          default -> null;
+        };
+    return "response".equals(sent)
+        || values.stream().anyMatch(it -> it.reads().contains("variable.response"));
+  }
+
+  /** Wraps a step of a handler. A handler that never writes has nothing to skip. */
+  static AsyncProcessor watch(
+      ProcessorDefinition<?> step,
+      CamelContext camel,
+      boolean handlerWrites,
+      AsyncProcessor target) {
+    boolean reads = readsResponse(step, camel);
+    if (handlerWrites
+        && !reads
+        && !writes(step, camel)
+        && !(Steps.isWaived(step) && !Steps.conditions(step).isEmpty())) {
+      return target;
+    }
+    return WatchedStep.before(
+        target,
+        exchange -> {
+          ResponseText.requireIntact(reads ? exchange.getVariable("response") : null);
+          if (exchange.getProperty(PROPERTY) instanceof AtomicBoolean unbooked) {
+            unbooked.set(false);
+          }
+        });
+  }
+
+  /** Wraps the step that runs the handler. */
+  static Processor around(NamedNode step, Processor target) {
+    return !"apply-handle".equals(step.getId())
+        ? target
+        : new WatchedStep(
+            target,
+            exchange ->
+                () -> {
+                  if (!exchange.isFailed()
+                      && exchange.getProperty(PROPERTY) instanceof AtomicBoolean unbooked
+                      && unbooked.get()) {
+                    exchange.setRouteStop(false);
+                    exchange.setException(new RetryException(Retry.NEVER, SKIPPED));
+                  }
+                });
+  }
+}
