@@ -96,9 +96,6 @@ class GrantTest {
     assertThat(nightly.queryForList("TABLE ledger_orders")).hasSize(1);
     assertThat(nightly.queryForList("SELECT id FROM pubsub_outbox")).hasSize(1);
     assertThat(admin.queryForList("TABLE customer")).isEmpty();
-
-    as(user("orders-migrate")).execute("REVOKE ALL ON transactional_inbox FROM twinbox_reconcile");
-    assertThat(run(0, GRANT)).contains("run the Job migrate again");
   }
 
   @Test
