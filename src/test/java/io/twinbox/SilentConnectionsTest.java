@@ -2,7 +2,7 @@ package io.twinbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.Gateway;
 import io.twinbox.testing.Patience;
@@ -23,7 +23,7 @@ class SilentConnectionsTest extends TwinboxTest {
     topicFile(
         "query.sql",
         "SELECT 'a' AS event_key, 'a' AS payload, @since AS watermark FROM UNNEST([1]) WHERE @since < @until");
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT);
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT);
         Gateway gateway = new Gateway(bigQuery.url())) {
       gateway.silenceNextConnection();
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.command.test.TopicTests.Result;
 import io.twinbox.files.Folders;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.TwinboxTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.springframework.util.FileSystemUtils;
 /** Runs the YAML tests of every sample topic, and checks that they catch typical mistakes. */
 class TopicsTest {
 
-  private static final LocalBigQuery BIG_QUERY = LocalBigQuery.start("local");
+  private static final TestBigQuery BIG_QUERY = TestBigQuery.start("local");
   private static final DataSource DATABASE = TwinboxTest.dataSource(TwinboxTest.createDatabase());
 
   @AfterAll

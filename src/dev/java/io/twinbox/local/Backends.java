@@ -1,10 +1,12 @@
 package io.twinbox.local;
 
+import com.google.pubsub.v1.PubsubMessage;
 import com.google.pubsub.v1.Subscription;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.local.pubsub.Behaviour;
 import io.twinbox.local.pubsub.LocalPubSub;
 import io.twinbox.local.rows.SourceTables;
 import io.twinbox.local.schema.TeamSchema;
@@ -16,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
@@ -35,7 +38,22 @@ public final class Backends implements AutoCloseable {
   private final ThrowawayServer server;
   private final String database;
   public final JdbcTemplate jdbc;
-  public final LocalPubSub pubSub = LocalPubSub.start();
+
+  /** Delivers some messages twice, and counts all deliveries. */
+  private final class Duplicates implements Behaviour {
+    @Override
+    public boolean redeliversAcknowledged(PubsubMessage message) {
+      return Behaviour.isIn(DUPLICATE_RATE, 1, message);
+    }
+
+    @Override
+    public void count(Event event) {
+      deliveries.add(event == Event.DELIVERED ? 1 : 0);
+    }
+  }
+
+  final LongAdder deliveries = new LongAdder();
+  public final LocalPubSub pubSub = new LocalPubSub(new Duplicates(), server -> {});
   public final LocalProvider provider = new LocalProvider(0);
 
   /** The BigQuery stand-in, or null if the local run executes no query. */
@@ -51,7 +69,6 @@ public final class Backends implements AutoCloseable {
     jdbc =
         new JdbcTemplate(
             new DriverManagerDataSource(url(), LocalPostgres.USER, LocalPostgres.PASSWORD));
-    pubSub.faults().redeliverAcknowledged(DUPLICATE_RATE, 1);
   }
 
   void prepare(List<Folder> folders, Consumer<String> notes) {
@@ -124,7 +141,7 @@ public final class Backends implements AutoCloseable {
   }
 
   int backlog(Folder consumer) {
-    return pubSub.stats().backlog(path("subscriptions", consumer.subscription()));
+    return pubSub.backlog(path("subscriptions", consumer.subscription()));
   }
 
   /** Returns the settings that point Twinbox at these backends, and never at Google's services. */

@@ -1,7 +1,7 @@
 package io.twinbox.call;
 
-import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
+import io.twinbox.config.SettingUse;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.TopicFile;
@@ -17,7 +17,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,16 +35,6 @@ public final class CallSettings {
 
   /** A setting that a call reads, through Spring or directly from the process's environment. */
   public record Use(String name, boolean isOfProcess) {}
-
-  /**
-   * Matches a reference to a setting. Group 2 is set if the rest of the setting's name is computed,
-   * as in <code>{{token.{{region}}}}</code>.
-   */
-  private static final Pattern USE =
-      Pattern.compile(
-          "(?:"
-              + Secrets.STAND_IN
-              + "(?:env:)?|(?<!\\\\)\\{\\{[?!]*(?:env:|sys:)?|\\{(?:properties(?:Exist)?|sysenv|env|sys)[.:]!?)([\\w.-]+)(?=(\\{\\{|\\$\\{)?)");
 
   private static final Pattern SSL_BUNDLE = Pattern.compile("sslBundle=([\\w.-]+)");
 
@@ -102,12 +91,11 @@ public final class CallSettings {
 
   public static List<Use> usesIn(String text, ConfigurableEnvironment environment) {
     List<Use> uses = new ArrayList<>();
-    for (MatchResult use : USE.matcher(text).results().toList()) {
-      boolean isOfProcess = text.substring(use.start(), use.start(1)).matches(".*(env|sys).*");
-      (use.group(2) == null ? List.of(use.group(1)) : namesBeginningWith(use.group(1), environment))
+    for (SettingUse use : SettingUse.in(text)) {
+      (use.isComputed() ? namesBeginningWith(use.name(), environment) : List.of(use.name()))
           .stream()
               .filter(name -> !IGNORED.matcher(name).matches())
-              .forEach(name -> uses.add(new Use(name, isOfProcess)));
+              .forEach(name -> uses.add(new Use(name, use.isOfProcess())));
     }
     return uses;
   }

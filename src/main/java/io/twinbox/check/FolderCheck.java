@@ -78,6 +78,7 @@ public final class FolderCheck implements TopicCheck.Listener {
   public List<Finding> ofFiles() {
     Folder folder = project.folder(dir);
     List<String> routeSets = RouteSets.of(folder, List.of(folder));
+    routeSets.add(RouteSets.RECONCILE);
     unset.putAll(RequiredSettings.unset(settings, routeSets));
     Map<String, Object> dummies = new HashMap<>();
     // Report an empty line only as missing, and not also as a wrong value.
@@ -99,9 +100,7 @@ public final class FolderCheck implements TopicCheck.Listener {
 
   private List<String> unsetIn(Path query) {
     try {
-      return QueryText.settingsIn(query).stream()
-          .filter(name -> TopicSettings.lacks(settings, name))
-          .toList();
+      return QueryText.unsetIn(query, settings);
     } catch (StartupException unreadable) {
       mistakes.addAll(unreadable.findings());
       return List.of();

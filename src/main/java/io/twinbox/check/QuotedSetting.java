@@ -1,6 +1,7 @@
 package io.twinbox.check;
 
 import io.twinbox.config.Secrets;
+import io.twinbox.config.SettingUse;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import io.twinbox.files.SqlText;
@@ -10,7 +11,6 @@ import io.twinbox.route.LoadedSteps;
 import io.twinbox.route.Statement;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.stream.Stream;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
@@ -51,9 +51,7 @@ final class QuotedSetting implements Rule.Waivable {
         .forEach(use ->
             report
                 .at(file, sql, use.start())
-                .add(
-                    PROBLEM.formatted(use.group()),
-                    "Write the value itself, or read it from a table."));
+                .add(PROBLEM.formatted(use), "Write the value itself, or read it from a table."));
   }
 
   @Override
@@ -63,18 +61,14 @@ final class QuotedSetting implements Rule.Waivable {
           .forEach(use ->
               report
                   .at(statement, use.start())
-                  .add(
-                      PROBLEM.formatted(use.group()),
-                      "Write `:#${properties:NAME}`, without quotes."));
+                  .add(PROBLEM.formatted(use), "Write `:#${properties:NAME}`, without quotes."));
     }
   }
 
   /** Other template languages have the same braces, so only the names of settings count. */
-  private static Stream<MatchResult> inStrings(SqlText sql, Environment settings) {
-    return Statement.SETTING
-        .matcher(sql.uncommented())
-        .results()
+  private static Stream<SettingUse> inStrings(SqlText sql, Environment settings) {
+    return SettingUse.in(sql.uncommented()).stream()
         .filter(use -> sql.code().charAt(use.start() + 2) == ' ')
-        .filter(use -> settings.containsProperty(use.group(2)) || use.group(2).startsWith("env:"));
+        .filter(use -> settings.containsProperty(use.name()) || use.opening().endsWith("env:"));
   }
 }

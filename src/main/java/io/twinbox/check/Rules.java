@@ -36,6 +36,7 @@ public final class Rules {
           new InvalidSetting(),
           new UnusedFile(),
           new InvalidOperation(),
+          new UnpairedTotals(),
           new QuotedSetting(),
           new WrongStartDate(),
           new LimitedRows(),

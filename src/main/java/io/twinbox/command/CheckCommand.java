@@ -6,6 +6,7 @@ import io.twinbox.check.FolderCheck;
 import io.twinbox.check.RareQuery;
 import io.twinbox.check.RemovedFolders;
 import io.twinbox.check.Rules;
+import io.twinbox.check.TotalsFiles;
 import io.twinbox.check.UndocumentedFunctions;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.DevServer;
@@ -14,7 +15,6 @@ import io.twinbox.command.cli.FolderFailure;
 import io.twinbox.command.cli.LocalBackends;
 import io.twinbox.command.cli.Remarks;
 import io.twinbox.command.reconcile.TotalsCheck;
-import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.command.test.GivenRows;
 import io.twinbox.command.test.TestDatabase;
 import io.twinbox.command.test.TopicTests;
@@ -116,7 +116,7 @@ final class CheckCommand implements Callable<Integer> {
         }
         Consumer<Finding> warnings = remarks::warn;
         mistakes.addAll(check(folder, tables, warnings));
-        mistakes.addAll(TotalsFiles.mistakesIn(folder));
+
         boolean canParse = mistakes.isEmpty();
         for (TotalsFiles pair : TotalsFiles.in(folder)) {
           try {
@@ -197,7 +197,8 @@ final class CheckCommand implements Callable<Integer> {
     }
     if (!hasSchemas(folder)) {
       notChecked(folder, "query.sql", "there is no DATASET.TABLE.schema.json");
-    } else if (!QueryText.unsetIn(folder.resolve("query.sql")).isEmpty()) {
+    } else if (!QueryText.unsetIn(folder.resolve("query.sql"), project.settings(folder))
+        .isEmpty()) {
       notChecked(folder, "query.sql", UNSET);
     } else if (!local.bigQuery().isEmpty()) {
       new GivenRows(folder, TopicSettings.with(project.settings(folder), local.bigQuery()))
@@ -207,7 +208,8 @@ final class CheckCommand implements Callable<Integer> {
   }
 
   private void checkTotals(TotalsFiles pair, TestDatabase tables) throws SQLException, IOException {
-    if (!pair.isInPostgres() && !QueryText.unsetIn(pair.expected()).isEmpty()) {
+    if (!pair.isInPostgres()
+        && !QueryText.unsetIn(pair.expected(), project.settings(pair.folder())).isEmpty()) {
       notChecked(pair.folder(), Folders.name(pair.expected()), UNSET);
       return;
     }

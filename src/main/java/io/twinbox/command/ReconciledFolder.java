@@ -1,10 +1,10 @@
 package io.twinbox.command;
 
+import io.twinbox.check.TotalsFiles;
 import io.twinbox.command.Reconciliation.State;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.Settlement;
-import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.command.reconcile.TotalsReconciler;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.SubscriptionProperties;

@@ -2,7 +2,6 @@ package io.twinbox.command;
 
 import io.twinbox.check.Rules;
 import io.twinbox.command.cli.Input;
-import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
@@ -10,7 +9,6 @@ import io.twinbox.files.Folders;
 import io.twinbox.files.Permissions;
 import io.twinbox.files.Snapshot;
 import io.twinbox.project.Project;
-import io.twinbox.project.RouteSets;
 import io.twinbox.serve.Connections;
 import io.twinbox.serve.ProjectService;
 import io.twinbox.start.StartCheck;
@@ -115,9 +113,6 @@ final class ServeCommand implements Callable<Integer> {
     for (ConfigurableEnvironment settings : folders.keySet()) {
       Path dir = TopicSettings.folder(settings);
       List<Finding> own = StartCheck.inProject(settings, folders.get(settings));
-      if (folders.get(settings).contains(RouteSets.RECONCILE)) {
-        own.addAll(TotalsFiles.mistakesIn(dir));
-      }
       own.forEach(found ->
           findings.add(
               found.file().isEmpty()

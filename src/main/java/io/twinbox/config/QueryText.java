@@ -81,11 +81,8 @@ public final class QueryText {
   }
 
   /** Returns the settings in a file that have no value on this machine. */
-  public static List<String> unsetIn(Path file) {
-    List<String> names = settingsIn(file);
-    Environment settings =
-        names.isEmpty() ? null : TopicSettings.read(Folders.above(file), Map.of());
-    return names.stream().filter(name -> TopicSettings.lacks(settings, name)).toList();
+  public static List<String> unsetIn(Path file, Environment settings) {
+    return settingsIn(file).stream().filter(name -> TopicSettings.lacks(settings, name)).toList();
   }
 
   private static String code(String text) {

@@ -34,10 +34,6 @@ public final class Secrets extends DefaultPropertiesParser {
    */
   public static final String STAND_IN = "twinbox-setting-";
 
-  /** Matches a placeholder. Group 1 is its name with any "env:" prefix, and group 2 without. */
-  public static final Pattern USE =
-      Pattern.compile("(?:\\{\\{\\??|\\$\\{properties:)((?:env:)?([\\w.-]+))");
-
   /** Matches a value that is already URL-encoded. */
   public static final Pattern ENCODED =
       Pattern.compile("(?=.*%)([\\w.~*=/-]|%(2[0-46-9A-CF]|3[A-F]|40|5[B-E]|60|7[B-E]))++");
@@ -116,7 +112,9 @@ public final class Secrets extends DefaultPropertiesParser {
    * trimming them would change the key.
    */
   public void keepLineBreaks(String expression) {
-    USE.matcher(expression).results().forEach(use -> unchanged.add(use.group(2)));
+    SettingUse.in(expression).stream()
+        .filter(SettingUse::mayBeSecret)
+        .forEach(use -> unchanged.add(use.name()));
   }
 
   @Override

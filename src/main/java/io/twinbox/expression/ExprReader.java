@@ -36,8 +36,8 @@ public final class ExprReader {
   /** In a mask, a function is this character, followed by {@link #HIDDEN}. */
   private static final String FUNCTION = "\uFDE0";
 
-  private static final String HIDDEN = "\uFDE1";
-  private static final String MASKED = FUNCTION + HIDDEN + "*+";
+  public static final String HIDDEN = "\uFDE1";
+  public static final String MASKED = FUNCTION + HIDDEN + "*+";
   private static final String QUOTED = "'[^']*+'|\"[^\"]*+\"";
   private static final String CHAIN = "\\s+(\\?:|\\??~>)\\s+";
   private static final int MAX_DEPTH = 100;
@@ -90,7 +90,8 @@ public final class ExprReader {
     return text.length();
   }
 
-  private static String mask(String text) {
+  /** Returns a text of the same length, in which each function matches {@link #MASKED}. */
+  public static String mask(String text) {
     StringBuilder mask = new StringBuilder();
     for (int i = 0; i < text.length(); i = mask.length()) {
       int end = endOfFunction(text, i);

@@ -3,15 +3,16 @@ package io.twinbox.route;
 import io.twinbox.call.request.Assignments;
 import io.twinbox.config.SecretValues.Value;
 import io.twinbox.config.Secrets;
+import io.twinbox.config.SettingUse;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.expression.ExprReader;
 import io.twinbox.expression.Json;
 import io.twinbox.expression.Xml;
 import io.twinbox.route.camel.Steps;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.EnrichDefinition;
@@ -45,7 +46,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     JSON_STRING("[^\"]*+(\"[^\"]*+\"[^\"]*+)*+\"[^\"]*+", "[\"\\\\]"),
     XML(".*", "<|&(?!#?\\w+;)|]]>"),
     SIMPLE(".*", "\\$(simple)?\\{|\\\\[nrt}]|\\\\\\\\$"),
-    FUNCTION(".*\\$\\{(?:[^{}]|\\{[^{}]*+}|\\{\\{[^{}]*+}})*+", "[,'\"}]"),
+    FUNCTION(".*", "[,'\"}]"),
     QUOTES(".*[\\s(=,]'", "'");
 
     private final String before;
@@ -71,7 +72,8 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
       return (value.isSecret() || this == URI || this == RAW)
           && Pattern.compile(syntax).matcher(value.text()).find()
           && !isEncoded(value.text())
-          && textBefore.matches("(?s)" + before);
+          && textBefore.matches("(?s)" + before)
+          && (this != FUNCTION || ExprReader.mask(textBefore + " ").endsWith(ExprReader.HIDDEN));
     }
   }
 
@@ -143,10 +145,10 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
    * @param inRequest the syntax of the request, which matters for all secrets
    */
   private void check(String text, List<Place> inStep, List<Place> inRequest) {
-    for (Matcher use = Secrets.USE.matcher(text); use.find(); ) {
+    for (SettingUse use : SettingUse.in(text).stream().filter(SettingUse::mayBeSecret).toList()) {
       List<Place> places = new ArrayList<>(inRequest);
-      places.addAll(use.group().startsWith("{{") ? inStep : List.of());
-      String resolved = resolve(use.group(1));
+      places.addAll(use.isPlaceholder() ? inStep : List.of());
+      String resolved = resolve(use.property());
       for (Value value : Secrets.of(camel).values.in(resolved)) {
         String before =
             text.substring(0, use.start()) + resolved.substring(0, resolved.indexOf(value.text()));
@@ -155,9 +157,9 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
               Finding.at(
                   step,
                   "The value of %s has characters with a special meaning in this place, so it would not arrive as it is"
-                      .formatted(use.group(1)),
+                      .formatted(use.property()),
                   "Write ${properties:%s} in a header, in `map` or as an SQL parameter (docs/write-a-request.md#special-characters-in-secrets)."
-                      .formatted(use.group(2))));
+                      .formatted(use.name())));
         }
       }
     }

@@ -2,38 +2,30 @@ package io.twinbox.route;
 
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.SettingNames;
+import io.twinbox.config.SettingUse;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.TopicFile;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.springframework.core.env.Environment;
 
 /** A place where a consumer's routes use a setting that has no default. */
 public record Setting(String name, Path file, int line) {
 
-  private static final Pattern USE =
-      Pattern.compile("(?m)^\\s*#.*|\\{\\{([\\w.-]+)}}|\\$\\{properties:([\\w.-]+)}");
-
-  /** Matches a setting in a template file. Ignores {{name}}, which other template languages use. */
-  private static final Pattern USE_IN_TEMPLATE = Pattern.compile("\\$\\{properties:([\\w.-]+)}");
-
-  static List<Setting> in(Path file, String text) {
-    return find(USE, file, text);
+  static List<Setting> in(Path file, String yaml) {
+    return find(file, yaml.replaceAll("(?m)^[ \\t]*#.*", ""), true);
   }
 
+  /** Ignores {{name}}, which other template languages use. */
   static List<Setting> inTemplate(Path file) {
     // Read the file leniently, because a template may be binary or in any encoding.
-    return find(USE_IN_TEMPLATE, file, TopicFile.beginning(file));
+    return find(file, TopicFile.beginning(file), false);
   }
 
-  private static List<Setting> find(Pattern uses, Path file, String text) {
-    return uses.matcher(text)
-        .results()
-        .filter(use -> use.group(1) != null || use.group(2) != null)
-        .map(use ->
-            new Setting(
-                use.group(use.group(1) == null ? 2 : 1), file, Finding.line(text, use.start())))
+  private static List<Setting> find(Path file, String text, boolean withPlaceholders) {
+    return SettingUse.in(text).stream()
+        .filter(use -> use.isRequired() && (withPlaceholders || !use.isPlaceholder()))
+        .map(use -> new Setting(use.name(), file, Finding.line(text, use.start())))
         .toList();
   }
 

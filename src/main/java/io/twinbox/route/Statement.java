@@ -1,7 +1,10 @@
 package io.twinbox.route;
 
+import io.twinbox.config.SettingUse;
 import io.twinbox.errors.Finding;
 import io.twinbox.expression.Brackets;
+import io.twinbox.expression.Expr;
+import io.twinbox.expression.ExprReader;
 import io.twinbox.files.Invisible;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.TopicFile;
@@ -19,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
@@ -59,23 +63,18 @@ public record Statement(
 
   /** PostgreSQL accepts neither. A colon can also be part of a cast or a slice. */
   private static final Pattern BARE_VALUE =
-      Pattern.compile("(?U)((?<=[\\s(,=<>|+*/%-])(?<!\\[[^\\]]{0,99}):[\\p{L}_]\\w*|\\$\\{[^}]*})");
+      Pattern.compile(
+          "(?U)((?<=[\\s(,=<>|+*/%-])(?<!\\[[^\\]]{0,99}):[\\p{L}_]\\w*|"
+              + ExprReader.MASKED
+              + ")");
 
   private static final Pattern FIELD_OF_FIELD = Pattern.compile("(?U)(:#\\w+\\.\\w+)");
 
   /** Nothing else in a text can only mean a value. */
   private static final Pattern QUOTED_VALUE =
-      Pattern.compile(
-          "(?U)'%?(:#[\\p{L}_]\\w*|(?::#)?\\$\\{(?:body|header|variable|exchangeProperty)\\b[^}]*})%?'");
+      Pattern.compile("(?U)'%?(:#[\\p{L}_]\\w*|(?::#)?" + ExprReader.MASKED + ")%?'");
 
   private static final Set<String> UNKNOWN_PARAMETER_TYPE = Set.of("42P08", "42P18", "42725");
-
-  /** Camel replaces these in a route, but not in a file. An array of arrays looks similar. */
-  public static final Pattern SETTING =
-      Pattern.compile("(\\{\\{((?:env:)?[A-Za-z][\\w.-]*)[\\w.:-]*}})");
-
-  private static final String SETTING_PROBLEM = "`%s` is not replaced by a setting in an SQL file";
-  private static final String SETTING_REMEDY = "Write `:#${properties:NAME}`, without quotes.";
 
   private static final Pattern OUTBOX_PUT = Pattern.compile("(?iU)\\boutbox_put\"?\\s*\\(");
 
@@ -236,12 +235,16 @@ public record Statement(
   }
 
   private void report(
-      Pattern pattern, CharSequence code, String problem, String remedy, List<Finding> findings) {
-    pattern
-        .matcher(code)
-        .results()
-        .forEach(
-            found -> findings.add(at(found.start(1), problem.formatted(found.group(1)), remedy)));
+      Pattern pattern, String code, String problem, String remedy, List<Finding> findings) {
+    for (MatchResult found : pattern.matcher(ExprReader.mask(code)).results().toList()) {
+      String written = code.substring(found.start(1), found.end(1));
+      // Other template languages have such braces too, but only Camel's values can be meant.
+      if (pattern != QUOTED_VALUE
+          || !written.contains("{")
+          || !Expr.of(written).reads().isEmpty()) {
+        findings.add(at(found.start(1), problem.formatted(written), remedy));
+      }
+    }
   }
 
   /** Finds characters that do not mean what they seem to. */
@@ -323,8 +326,15 @@ public record Statement(
   }
 
   private void report(ServerErrorMessage error, List<Finding> findings) {
-    if (error != null && SETTING.matcher(text.code()).find()) {
-      report(SETTING, text.code(), SETTING_PROBLEM, SETTING_REMEDY, findings);
+    List<SettingUse> settings =
+        SettingUse.in(text.code()).stream().filter(SettingUse::isPlaceholder).toList();
+    if (error != null && !settings.isEmpty()) {
+      settings.forEach(use ->
+          findings.add(
+              at(
+                  use.start(),
+                  "`%s` is not replaced by a setting in an SQL file".formatted(use),
+                  "Write `:#${properties:NAME}`, without quotes.")));
     } else if (error != null) {
       int[] number = {0};
       SqlText sent =

@@ -2,8 +2,8 @@ package io.twinbox.serve;
 
 import io.twinbox.config.OwnVariables;
 import io.twinbox.config.PropertiesFileCheck;
-import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
+import io.twinbox.config.SettingUse;
 import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
@@ -233,10 +233,8 @@ final class FolderSettings {
   private static Set<String> readByCommands(Folder folder) {
     Set<String> names = new LinkedHashSet<>(ABOUT_EVENTS);
     if (Folders.hasQuery(folder.dir())) {
-      Secrets.USE
-          .matcher(TopicFile.read(folder.dir().resolve("query.sql")))
-          .results()
-          .forEach(use -> names.add(use.group(2)));
+      SettingUse.in(TopicFile.read(folder.dir().resolve("query.sql")))
+          .forEach(use -> names.add(use.name()));
     }
     return names;
   }

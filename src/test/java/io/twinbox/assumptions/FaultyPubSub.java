@@ -12,7 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.twinbox.local.pubsub.LocalPubSub;
+import io.twinbox.local.pubsub.TestPubSub;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 
 /** The local Pub/Sub with an interceptor, so that a test can deny calls and change responses. */
 final class FaultyPubSub implements ServerInterceptor, AutoCloseable {
-  final LocalPubSub standIn = LocalPubSub.start(server -> server.intercept(this));
+  final TestPubSub standIn = TestPubSub.start(server -> server.intercept(this));
 
   /** The topics and subscriptions that have been created, and not deleted. */
   final Set<String> resources = ConcurrentHashMap.newKeySet();

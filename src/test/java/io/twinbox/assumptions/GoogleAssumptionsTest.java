@@ -11,8 +11,8 @@ import com.google.pubsub.v1.ModifyAckDeadlineRequest;
 import com.google.pubsub.v1.StreamingPullResponse;
 import io.grpc.Status;
 import io.twinbox.assumptions.GoogleAssumptions.Limits;
-import io.twinbox.local.bigquery.Faults;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.FaultPoints;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -30,7 +30,7 @@ class GoogleAssumptionsTest {
   private static final Duration SHORT = Duration.ofMillis(300);
 
   @AutoClose private final FaultyPubSub pubSub = new FaultyPubSub();
-  @AutoClose private final LocalBigQuery bigQuery = LocalBigQuery.start("local");
+  @AutoClose private final TestBigQuery bigQuery = TestBigQuery.start("local");
   private int rows = 14_000;
   private Duration ping = Patience.LIMIT;
   private Duration lease = SHORT;
@@ -149,7 +149,7 @@ class GoogleAssumptionsTest {
 
   @Test
   void aMissingPermissionInBigQueryIsAnError() {
-    bigQuery.faults().fail(Faults.Call.TABLE_DATA, 2, 403, "accessDenied");
+    bigQuery.faults().fail(FaultPoints.Call.TABLE_DATA, 2, 403, "accessDenied");
 
     assertThat(run(1, "--only=1")).contains("not tried", "Access Denied");
     assertThat(run(1, "--only=5a")).contains("not tried", "Access Denied");

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.twinbox.local.InvoicesSample;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,7 +34,7 @@ public final class ManyInvoices implements AutoCloseable {
   /** The size at which BigQuery ends a page of results. */
   private static final int PAGE_BYTES = 10_000_000;
 
-  private final LocalBigQuery bigQuery = LocalBigQuery.start("promises");
+  private final TestBigQuery bigQuery = TestBigQuery.start("promises");
   private final HttpClient client = HttpClient.newHttpClient();
   private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
   private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import io.twinbox.TwinboxApplication;
 import io.twinbox.config.TopicSettings;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.produce.Progress;
 import io.twinbox.produce.QueryJob;
 import io.twinbox.produce.QueryRunner;
@@ -50,7 +50,7 @@ public final class ReconcileBenchmark extends TwinboxTest {
   private static final String KEYS =
       "SELECT CAST(id AS text) FROM pubsub_outbox_done UNION ALL SELECT idempotency_key FROM transactional_inbox";
 
-  private final LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT);
+  private final TestBigQuery bigQuery = TestBigQuery.start(PROJECT);
 
   private ReconcileBenchmark() throws IOException {
     freshServices();

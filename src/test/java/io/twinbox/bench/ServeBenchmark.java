@@ -8,7 +8,7 @@ import io.twinbox.config.SettingNames;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import io.twinbox.local.InvoicesSample;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.project.Folder;
 import io.twinbox.serve.Connections;
 import io.twinbox.serve.SampleProject;
@@ -93,7 +93,7 @@ public final class ServeBenchmark {
   }
 
   private void run(int messages) throws Exception {
-    LocalBigQuery bigQuery = LocalBigQuery.start("promises");
+    TestBigQuery bigQuery = TestBigQuery.start("promises");
     InvoicesSample.addTo(bigQuery, 2_000);
     together.variables.put("BIGQUERY_EMULATOR_HOST", bigQuery.url());
     try (TwinboxProcess service = serve()) {
@@ -131,7 +131,7 @@ public final class ServeBenchmark {
       addCopy(root, copy);
     }
     int connections = Connections.needed(root, List.of());
-    try (LocalBigQuery bigQuery = LocalBigQuery.start("promises")) {
+    try (TestBigQuery bigQuery = TestBigQuery.start("promises")) {
       for (int copy = 0; copy < copies; copy++) {
         bigQuery.createTable("billing", "invoices_" + copy, TopicFile.read(InvoicesSample.SCHEMA));
       }

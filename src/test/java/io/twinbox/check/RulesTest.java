@@ -78,9 +78,12 @@ class RulesTest {
     List<String> lines =
         List.of(
             "both ledger/topic.properties: free-plan=free",
-            "both ledger/a.totals.bigquery.sql: SELECT 1 WHERE plan != '{{free-plan}}' AND a = '{{other}}'");
+            "both ledger/a.totals.bigquery.sql: SELECT 1 WHERE plan != '{{free-plan}}' AND a = '{{other}}'",
+            "both ledger/a.totals.postgres.sql: SELECT '${properties:free-plan}'");
 
-    assertThat(mistakes(lines, "refused", "")).map(Finding::rule).containsExactly("quoted-setting");
+    assertThat(mistakes(lines, "refused", ""))
+        .map(Finding::rule)
+        .containsExactly("quoted-setting", "quoted-setting");
   }
 
   @Test

@@ -11,7 +11,7 @@ import io.twinbox.deploy.Rendered;
 import io.twinbox.dev.TwinboxDev;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.project.Project;
 import io.twinbox.route.CopyEdits;
 import io.twinbox.route.EditableRoute;
@@ -46,7 +46,7 @@ class DevCommandsTest implements LocalBackends {
 
   private static final TwinboxDev POSTGRES = new TwinboxDev();
 
-  private final LocalBigQuery bigQuery = LocalBigQuery.start("local");
+  private final TestBigQuery bigQuery = TestBigQuery.start("local");
 
   @TempDir private Path project;
   private boolean hasBigQuery = true;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.Subscription;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ class HistoryCallsTest extends CommandTestBase {
   private static final String TAKE_OVER = "inbox-history --calls-from=" + STOPPED;
 
   private final LocalProvider provider = new LocalProvider(0);
-  private LocalBigQuery bigQuery;
+  private TestBigQuery bigQuery;
   private String inboxUrl;
   private JdbcTemplate inbox;
 
@@ -363,7 +363,7 @@ class HistoryCallsTest extends CommandTestBase {
 
   private void query(String... rows) throws IOException {
     if (bigQuery == null) {
-      bigQuery = LocalBigQuery.start(PROJECT);
+      bigQuery = TestBigQuery.start(PROJECT);
       settings.put("google.cloud.project", PROJECT);
       settings.put("bigquery.emulator.host", bigQuery.url());
     }

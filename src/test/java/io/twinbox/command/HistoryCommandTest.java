@@ -3,7 +3,7 @@ package io.twinbox.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,7 +130,7 @@ class HistoryCommandTest extends CommandTestBase {
             "twinbox.reconcile.inbox.password",
             LocalPostgres.PASSWORD));
 
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       settings.put("google.cloud.project", PROJECT);
       settings.put("bigquery.emulator.host", bigQuery.url());
       assertThat(repair("inbox-history --from=2026-01-01T00:00:00Z --step=70d"))

@@ -106,6 +106,15 @@ class MistakesTest extends CommandTestBase {
     assertThat(start("dispatch").isRunning()).isTrue();
   }
 
+  @Test
+  void theCommandTestRefusesAQueryThatCheckRefuses() throws IOException {
+    topicFile("topic.properties", SETTINGS);
+    topicFile("query.sql", QUERY.replace("@until", "@until LIMIT 10"));
+
+    assertThat(run("test", "--strict", topicDir.toString())).isEqualTo(1);
+    assertThat(out.toString()).contains("[limited-rows]");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -7,7 +7,7 @@ import io.twinbox.TwinboxApplication;
 import io.twinbox.local.FreePort;
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.TwinboxTest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -94,7 +94,7 @@ class ReconcileCommandTest extends TwinboxTest {
     seedInbox(new JdbcTemplate(dataSource(inboxUrl)), 1000);
     String report = REPORT.formatted(id("e4"), id("e10"));
 
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       MockEnvironment settings = settings().withProperty("bigquery.emulator.host", bigQuery.url());
       settings.setProperty("twinbox.reconcile.inbox.url", inboxUrl);
       assertThat(reconcile(settings)).isEqualTo(1);
@@ -120,7 +120,7 @@ class ReconcileCommandTest extends TwinboxTest {
 
   @Test
   void aQueryThatIsBilledRunsWithinTheLimitOfProduce() {
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       InvoicesSample.addTo(bigQuery, 20);
 
       reconcile(
@@ -154,7 +154,7 @@ class ReconcileCommandTest extends TwinboxTest {
         "SELECT CAST(id AS STRING) AS event_key, '' AS payload, TIMESTAMP_MICROS(id) AS watermark FROM UNNEST([1, 2]) AS id WHERE id >= UNIX_MICROS(@since) AND id < UNIX_MICROS(@until)");
     jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", put("1").toString());
 
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       assertThat(reconcile(settings().withProperty("bigquery.emulator.host", bigQuery.url())))
           .isEqualTo(4);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.Subscription;
 import io.twinbox.database.Pause;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import java.io.IOException;
@@ -227,7 +227,7 @@ class RestoreTest extends RestoreTestBase {
   @CsvSource({"30 days, make", "1 day, make --complete-since=TIME", ", make-all"})
   void rowsThatAreDatedBeforeARestoreButFirstEmittedAfterItAreChargedOnce(
       String ageOfLastCall, String others) throws Exception {
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       bigQuery.createTable(
           "shop",
           "fees",
@@ -271,7 +271,7 @@ class RestoreTest extends RestoreTestBase {
     }
   }
 
-  private Instant produceFee(LocalBigQuery bigQuery, String fee, int daysAgo) {
+  private Instant produceFee(TestBigQuery bigQuery, String fee, int daysAgo) {
     Instant day = Instant.now().truncatedTo(ChronoUnit.DAYS).minus(Duration.ofDays(daysAgo));
     bigQuery.append(
         "shop", "fees", List.of("{\"fee\": \"%s\", \"day\": \"%s\"}".formatted(fee, day)));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.Pause;
 import io.twinbox.database.SqlResources;
-import io.twinbox.local.bigquery.Faults;
+import io.twinbox.local.bigquery.FaultPoints;
 import io.twinbox.produce.ProduceTicks;
 import io.twinbox.testing.Patience;
 import java.io.IOException;
@@ -156,8 +156,8 @@ class SchedulesTest extends TotalsTestBase {
 
     // The job counts towards the daily limit. A busy machine may not get as far as starting it.
     assertThat(count("reconcile_result WHERE bytes_billed > 0"))
-        .isEqualTo(Math.min(1, bigQuery.faults().calls(Faults.Call.QUERY_RESULTS)));
-    assertThat(bigQuery.faults().calls(Faults.Call.TABLE_DATA)).isZero();
+        .isEqualTo(Math.min(1, bigQuery.faults().calls(FaultPoints.Call.QUERY_RESULTS)));
+    assertThat(bigQuery.faults().calls(FaultPoints.Call.TABLE_DATA)).isZero();
   }
 
   private void assertThatTheNightlyReconcileTimesOut() throws IOException {

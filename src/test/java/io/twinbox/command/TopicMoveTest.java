@@ -34,8 +34,7 @@ class TopicMoveTest extends CommandTestBase {
     jdbc.queryForObject(emit, String.class, "after", "2");
 
     eventually()
-        .until(
-            () -> count("pubsub_outbox_queue") == 0 && pubSub.stats().backlog(subscription) == 0);
+        .until(() -> count("pubsub_outbox_queue") == 0 && pubSub.backlog(subscription) == 0);
     assertThat(pubSub.stats().publishedMessages("projects/promises/topics/sales")).hasSize(2);
     assertThat(effects()).containsExactly("after", "before");
   }

@@ -2,7 +2,7 @@ package io.twinbox.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,11 +25,11 @@ abstract class TotalsTestBase extends CommandTestBase {
       "SELECT customer AS event_key, CAST(amount AS STRING) AS payload, arrived AS watermark FROM billing.usage WHERE arrived >= @since AND arrived < @until";
 
   final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-  LocalBigQuery bigQuery;
+  TestBigQuery bigQuery;
 
   @BeforeEach
   void createConsumer() throws IOException {
-    bigQuery = LocalBigQuery.start(PROJECT);
+    bigQuery = TestBigQuery.start(PROJECT);
     bigQuery.createTable(
         "billing",
         "usage",

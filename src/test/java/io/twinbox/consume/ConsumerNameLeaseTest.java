@@ -26,7 +26,7 @@ class ConsumerNameLeaseTest extends TwinboxTest {
     }
 
     eventually().until(() -> effects().size() == 10 && backlog() == 0);
-    assertThat(pubSub.stats().backlog("projects/promises/subscriptions/orders-copy")).isEqualTo(10);
+    assertThat(pubSub.backlog("projects/promises/subscriptions/orders-copy")).isEqualTo(10);
     RouteController routes = copy.getBean(CamelContext.class).getRouteController();
     assertThat(routes.getRouteStatus("replay").isStopped()).as("takes no stored message").isTrue();
     assertThat(copy.getBean(PubSubHealthIndicator.class).health().getDetails().toString())
@@ -37,8 +37,7 @@ class ConsumerNameLeaseTest extends TwinboxTest {
     stop(running().get(0));
     jdbc.execute("DELETE FROM transactional_inbox_consumer");
     copy.getBean(ConsumerNameLease.class).renew();
-    eventually()
-        .until(() -> pubSub.stats().backlog("projects/promises/subscriptions/orders-copy") == 0);
+    eventually().until(() -> pubSub.backlog("projects/promises/subscriptions/orders-copy") == 0);
     assertThat(effects()).hasSize(10);
     assertThat(routes.getRouteStatus("replay").isStarted()).isTrue();
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.pubsub.v1.Subscription;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -33,7 +33,7 @@ class PoolerTest extends TwinboxTest {
 
   private static final String CHARGES_PATH = "projects/promises/subscriptions/orders-charges";
 
-  private final LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT);
+  private final TestBigQuery bigQuery = TestBigQuery.start(PROJECT);
   private final LocalProvider provider = new LocalProvider(0);
   private final List<String> sent = new ArrayList<>();
   private PgBouncer pooler;
@@ -95,7 +95,7 @@ class PoolerTest extends TwinboxTest {
     }
 
     eventually().until(() -> count("effect") >= sent.size() && count("charge") >= sent.size());
-    eventually().until(() -> backlog() + pubSub.stats().backlog(CHARGES_PATH) == 0);
+    eventually().until(() -> backlog() + pubSub.backlog(CHARGES_PATH) == 0);
     sent.sort(null);
     assertThat(effects().stream().sorted()).isEqualTo(sent);
     assertThat(count("charge")).isEqualTo(sent.size());

@@ -10,7 +10,7 @@ import io.twinbox.command.Commands;
 import io.twinbox.dev.TwinboxDev;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.provider.LocalProvider;
-import io.twinbox.local.pubsub.LocalPubSub;
+import io.twinbox.local.pubsub.TestPubSub;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
@@ -38,7 +38,7 @@ class DeployedShopTest {
   private static final Path SHOP = Path.of("examples/shop");
 
   private final LocalPostgres postgres = LocalPostgres.start();
-  private final LocalPubSub pubSub = LocalPubSub.start();
+  private final TestPubSub pubSub = TestPubSub.start();
   private final LocalProvider provider = new LocalProvider(0);
   private final Map<String, TwinboxProcess> processes = new LinkedHashMap<>();
 

@@ -70,7 +70,7 @@ class ReconcileOptInTest {
     ShopCopy.edit(
         deploy.resolve("main.tf"),
         "orders-billing   = {",
-        "orders-billing = { retention_days = 31,");
+        "orders-billing = { /* retention_days = 7 */ region = \"${var.region}\", retention_days = 31,");
     assertThat(check()).singleElement().asString().contains("is 7d", "for 31 days");
 
     Files.writeString(

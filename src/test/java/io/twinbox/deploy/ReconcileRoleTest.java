@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +90,7 @@ class ReconcileRoleTest {
       arguments.add(argument.asText().replace("/etc/twinbox/topic", mount.toString()));
     }
 
-    try (LocalBigQuery bigQuery = LocalBigQuery.start("my-project")) {
+    try (TestBigQuery bigQuery = TestBigQuery.start("my-project")) {
       InvoicesSample.addTo(bigQuery, 3);
       try (TwinboxProcess job =
           TwinboxProcess.java(workload, arguments.toArray(String[]::new))

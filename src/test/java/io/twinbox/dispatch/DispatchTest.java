@@ -180,7 +180,7 @@ class DispatchTest extends OutboxTestBase {
 
     pubSub.createSubscription(PROJECT, "another", TOPIC);
     awaitEmptyQueue();
-    assertThat(pubSub.stats().backlog("projects/promises/subscriptions/another")).isEqualTo(10);
+    assertThat(pubSub.backlog("projects/promises/subscriptions/another")).isEqualTo(10);
   }
 
   @Test

@@ -2,7 +2,7 @@ package io.twinbox.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,7 +22,7 @@ class LocalQueryTest {
     Files.writeString(
         topic.resolve("query.sql"),
         "SELECT %s AS event_key, '' AS payload, LEAST(@since, @until) AS watermark".formatted(key));
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(Backends.PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(Backends.PROJECT)) {
       return LocalQuery.canRun(topic, Map.of(), bigQuery, new PrintWriter(out, true));
     }
   }

@@ -115,7 +115,7 @@ public final class LocalRun implements ProjectRun.Guide {
 
   private boolean reconcile(Backends backends) {
     JdbcTemplate jdbc = backends.jdbc;
-    long deliveries = backends.pubSub.stats().deliveries();
+    long deliveries = backends.deliveries.sum();
     long applied = jdbc.queryForObject("SELECT count(*) FROM transactional_inbox", Long.class);
     System.out.printf(
         "%n%,d of %,d deliveries were duplicates, made on purpose.%n",

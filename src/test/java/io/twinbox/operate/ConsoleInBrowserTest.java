@@ -3,7 +3,7 @@ package io.twinbox.operate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.InvoicesSample;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.serve.SampleProject;
@@ -62,7 +62,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
   @Test
   void anOperatorCanResolveAnIncidentInTheConsoleWithoutBrowserErrors() throws IOException {
     browser = Chromium.start();
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       InvoicesSample.addTo(bigQuery, 0);
       Files.copy(Path.of("topics/invoices/query.sql"), topicDir.resolve("query.sql"));
       createTopicAndSubscription();

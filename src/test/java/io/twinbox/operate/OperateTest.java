@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.Manual;
 import java.io.IOException;
 import java.net.URI;
@@ -46,7 +46,7 @@ class OperateTest extends DeployedTest {
         FROM shop.orders
         WHERE updated_at >= @since AND updated_at < @until
         """);
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       bigQuery.createTable(
           "shop",
           "orders",

@@ -3,7 +3,7 @@ package io.twinbox.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.twinbox.local.bigquery.Faults.Call;
+import io.twinbox.local.bigquery.FaultPoints.Call;
 import io.twinbox.testing.Patience;
 import java.sql.Connection;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.twinbox.TwinboxApplication;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -49,7 +49,7 @@ abstract class ProduceFixture {
   /** What the local BigQuery bills for a small query. */
   static final long BILLED = 10L * 1024 * 1024;
 
-  static final LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT);
+  static final TestBigQuery bigQuery = TestBigQuery.start(PROJECT);
   static final JdbcTemplate jdbc;
   static final ConfigurableApplicationContext twinbox;
 

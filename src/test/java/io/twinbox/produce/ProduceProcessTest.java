@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.bench.ManyInvoices;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
@@ -26,7 +26,7 @@ class ProduceProcessTest {
   private static final Duration PATIENCE = Duration.ofMinutes(20);
 
   @TempDir Path topicDir;
-  private final LocalBigQuery bigQuery = LocalBigQuery.start("local");
+  private final TestBigQuery bigQuery = TestBigQuery.start("local");
   private final String database = TwinboxTest.createDatabase();
   private final JdbcTemplate jdbc = new JdbcTemplate(TwinboxTest.dataSource(database));
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import io.twinbox.config.TopicSettings;
-import io.twinbox.local.bigquery.Faults.Call;
+import io.twinbox.local.bigquery.FaultPoints.Call;
 import io.twinbox.testing.Patience;
 import java.sql.Connection;
 import java.time.Instant;

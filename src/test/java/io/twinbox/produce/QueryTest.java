@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.twinbox.check.Rules;
 import io.twinbox.local.InvoicesSample;
-import io.twinbox.local.bigquery.Faults.Call;
+import io.twinbox.local.bigquery.FaultPoints.Call;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.twinbox.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ class SeparateRunsTest extends TwinboxTest {
   private static final String QUERY = ProduceFixture.QUERY.formatted("orders");
   private static final String REFUSAL = "orders has used this query or twinbox.source so far";
 
-  private final LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT);
+  private final TestBigQuery bigQuery = TestBigQuery.start(PROJECT);
 
   @BeforeEach
   void createTable() throws IOException {

@@ -12,7 +12,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.twinbox.local.pubsub.LocalPubSub;
+import io.twinbox.local.pubsub.TestPubSub;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,7 +46,7 @@ final class PubSubWithTls implements ServerInterceptor {
   /** The name of each method that was called, followed by the call's authorization header. */
   final Set<String> calls = ConcurrentHashMap.newKeySet();
 
-  final LocalPubSub server;
+  final TestPubSub server;
 
   /** The token endpoint, which gives everyone the token "issued". */
   final HttpsServer issuer =
@@ -72,7 +72,7 @@ final class PubSubWithTls implements ServerInterceptor {
                 SslContextBuilder.forServer(key, (X509Certificate) store.getCertificate("a")))
             .build();
     server =
-        LocalPubSub.start(options ->
+        TestPubSub.start(options ->
             options
                 .sslContext(tls)
                 .intercept(this)

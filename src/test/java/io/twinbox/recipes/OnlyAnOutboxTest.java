@@ -4,7 +4,7 @@ import static io.twinbox.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.twinbox.local.pubsub.LocalPubSub;
+import io.twinbox.local.pubsub.TestPubSub;
 import io.twinbox.testing.ManagedPostgres;
 import io.twinbox.testing.Manual;
 import io.twinbox.testing.Patience;
@@ -30,7 +30,7 @@ class OnlyAnOutboxTest {
   private static final String SECOND_ORDER = "0a034f2d3210ff01";
 
   private final ManagedPostgres postgres = new ManagedPostgres();
-  private final LocalPubSub pubSub = LocalPubSub.start();
+  private final TestPubSub pubSub = TestPubSub.start();
   private final JdbcTemplate shop = postgres.as("admin", "shop");
   private final JdbcTemplate service = postgres.as("shop_app", "shop");
   private final List<TwinboxProcess> processes = new ArrayList<>();

@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.twinbox.check.FolderCheck;
 import io.twinbox.errors.Finding;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.project.Project;
 import io.twinbox.route.camel.RouteSource;
 import io.twinbox.start.HandlerReload;
@@ -106,7 +107,7 @@ class AddedStepsTest extends TwinboxTest {
         "SELECT id AS event_key, id AS payload, made AS watermark FROM shop.orders WHERE made >= @since AND made < @until");
 
     int logged;
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       String host = "bigquery.emulator.host=" + bigQuery.url();
       stop(start("produce", host));
       assertThat(count("produce_run WHERE error LIKE '%orders%'"))
@@ -255,7 +256,7 @@ class AddedStepsTest extends TwinboxTest {
         FROM (SELECT 'a' AS id, TIMESTAMP '2026-03-01' AS made) WHERE made >= @since AND made < @until\
         """);
 
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       start("produce", "bigquery.emulator.host=" + bigQuery.url(), "shop.region=eu");
     }
     String id = put("b", "{\"type\": \"sent\", \"tenant\": \"north\"}", null).toString();

@@ -3,11 +3,16 @@ package io.twinbox.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.testing.Handlers;
 import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.mock.env.MockEnvironment;
 
 /** Tests that no event is charged without a trace, in a consumer that runs. */
 class BookingTest extends TwinboxTest {
@@ -52,6 +57,22 @@ class BookingTest extends TwinboxTest {
       assertThat(provider.requests())
           .map(LocalProvider.Request::key)
           .containsExactlyInAnyOrder("shared", "sold");
+    }
+  }
+
+  @Test
+  void aResponseWithInvalidBytesFailsTheStepThatReadsIt(@TempDir Path dir) throws IOException {
+    Files.writeString(
+        dir.resolve("call.camel.yaml"),
+        "- from: {uri: 'direct:call', steps: [to: 'https://pay.example']}");
+    try (Handlers handlers = new Handlers(new MockEnvironment(), jdbc.getDataSource())) {
+      String respond = "- setVariable: {name: response, constant: M\uFDE2ller}\n";
+      handlers.load(dir, respond + "- to: sql:SELECT 1");
+      assertThat(handlers.run("", Map.of()).getException()).isNull();
+
+      handlers.load(dir, respond + "- to: sql:SELECT CAST(:#${variable.response} AS text)");
+      assertThat(handlers.run("", Map.of()).getException())
+          .hasMessageContaining("invalid in its charset");
     }
   }
 }

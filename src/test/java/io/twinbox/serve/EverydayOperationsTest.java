@@ -8,7 +8,7 @@ import io.twinbox.command.Commands;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.operate.Chromium;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
@@ -56,13 +56,13 @@ class EverydayOperationsTest {
   @TempDir private Path root;
   @TempDir private Path elsewhere;
   private SampleProject project;
-  private LocalBigQuery bigQuery;
+  private TestBigQuery bigQuery;
 
   @BeforeEach
   void prepare() throws IOException {
     project = SampleProject.writeTo(root);
     project.set("invoices", "twinbox.produce.schedule=on-demand");
-    bigQuery = LocalBigQuery.start("promises");
+    bigQuery = TestBigQuery.start("promises");
     InvoicesSample.addTo(bigQuery, 0);
     String day = Instant.now().minus(Duration.ofDays(2)).toString().substring(0, 10);
     bigQuery.append(

@@ -4,7 +4,7 @@ import com.google.pubsub.v1.Subscription;
 import io.twinbox.files.TopicFile;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.provider.LocalProvider;
-import io.twinbox.local.pubsub.LocalPubSub;
+import io.twinbox.local.pubsub.TestPubSub;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.net.URI;
@@ -23,7 +23,7 @@ public final class SampleServices implements AutoCloseable {
   private static final String PROJECT = "promises";
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-  public final LocalPubSub pubSub = LocalPubSub.start();
+  public final TestPubSub pubSub = TestPubSub.start();
   public final LocalProvider provider = new LocalProvider(0);
   public final Map<String, String> variables = new HashMap<>();
   public final JdbcTemplate jdbc = new JdbcTemplate();

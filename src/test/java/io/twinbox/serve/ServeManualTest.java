@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import com.google.pubsub.v1.Subscription;
-import io.twinbox.local.pubsub.LocalPubSub;
+import io.twinbox.local.pubsub.TestPubSub;
 import io.twinbox.testing.ManagedPostgres;
 import io.twinbox.testing.Manual;
 import io.twinbox.testing.Tutorial;
@@ -28,7 +28,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class ServeManualTest {
 
   private final ManagedPostgres postgres = new ManagedPostgres();
-  private final LocalPubSub pubSub = LocalPubSub.start();
+  private final TestPubSub pubSub = TestPubSub.start();
   private final JdbcTemplate metering = postgres.superuser("metering");
   @TempDir private Path root;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.LargeResponses;
 import io.twinbox.testing.Patience;
@@ -31,7 +31,7 @@ class ServeProcessTest {
   @TempDir private Path root;
   private SampleProject project;
   private SampleServices services;
-  private LocalBigQuery bigQuery;
+  private TestBigQuery bigQuery;
   private int orders;
 
   @BeforeEach
@@ -39,7 +39,7 @@ class ServeProcessTest {
     new JdbcTemplate(postgres.dataSource()).execute("CREATE DATABASE shop");
     services = new SampleServices(postgres.url("shop"));
     project = SampleProject.writeTo(root);
-    bigQuery = LocalBigQuery.start("promises");
+    bigQuery = TestBigQuery.start("promises");
     InvoicesSample.addTo(bigQuery, 100);
     services.variables.put("BIGQUERY_EMULATOR_HOST", bigQuery.url());
   }

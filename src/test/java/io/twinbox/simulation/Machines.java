@@ -5,7 +5,7 @@ import static org.springframework.test.util.ReflectionTestUtils.getField;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -25,7 +25,7 @@ final class Machines implements AutoCloseable {
 
   private static final Path TOPICS = Path.of("src/test/resources/simulation/topics");
 
-  final LocalBigQuery bigQuery = LocalBigQuery.start("simulation");
+  final TestBigQuery bigQuery = TestBigQuery.start("simulation");
   final Database outbox;
 
   final Map<String, Object> environment = new HashMap<>();

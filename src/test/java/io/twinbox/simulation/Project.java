@@ -10,7 +10,7 @@ import io.twinbox.command.NightlyReconcile;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.Pause;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.produce.ProduceTicks;
 import io.twinbox.project.Folder;
 import io.twinbox.serve.UptimePath;
@@ -141,7 +141,7 @@ final class Project implements AutoCloseable {
   final Path root;
   final Database database;
   private final Database otherDatabase;
-  final LocalBigQuery bigQuery = LocalBigQuery.start("simulation");
+  final TestBigQuery bigQuery = TestBigQuery.start("simulation");
   final List<Part> parts = new ArrayList<>();
   final List<Order> orders = new ArrayList<>();
   final Set<Integer> published = new HashSet<>();

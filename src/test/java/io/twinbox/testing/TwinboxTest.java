@@ -14,7 +14,7 @@ import io.twinbox.TwinboxApplication;
 import io.twinbox.files.TopicFile;
 import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.pubsub.LocalPubSub;
+import io.twinbox.local.pubsub.TestPubSub;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -79,7 +79,7 @@ public abstract class TwinboxTest {
   private static final ReentrantLock LOGGING_SETUP = new ReentrantLock();
 
   protected Path topicDir;
-  protected LocalPubSub pubSub;
+  protected TestPubSub pubSub;
   private ManagedChannel channel;
   private PublisherBlockingStub publisher;
   protected JdbcTemplate jdbc;
@@ -94,7 +94,7 @@ public abstract class TwinboxTest {
     databaseUrl = createDatabase();
     databaseName = databaseUrl.substring(databaseUrl.lastIndexOf('/') + 1);
     jdbc = new JdbcTemplate(dataSource(databaseUrl));
-    pubSub = LocalPubSub.start();
+    pubSub = TestPubSub.start();
     channel = ManagedChannelBuilder.forTarget(pubSub.endpoint()).usePlaintext().build();
     publisher = PublisherGrpc.newBlockingStub(channel);
     topicFile(
@@ -371,7 +371,7 @@ public abstract class TwinboxTest {
   }
 
   protected int backlog() {
-    return pubSub.stats().backlog(SUBSCRIPTION_PATH);
+    return pubSub.backlog(SUBSCRIPTION_PATH);
   }
 
   protected long count(String table) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.twinbox.command.Commands;
 import io.twinbox.errors.StartupException;
 import io.twinbox.local.InvoicesSample;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxTest;
@@ -127,7 +127,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
     // Fill BigQuery with the rows that the released version has already read, and one new row.
     pubSub.createTopic(PROJECT, "invoices");
     pubSub.createSubscription(PROJECT, "invoices-ledger", "invoices");
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+    try (TestBigQuery bigQuery = TestBigQuery.start(PROJECT)) {
       bigQuery.createTable("billing", "invoices", Files.readString(InvoicesSample.SCHEMA));
       List<String> rows =
           jdbc.queryForList(
@@ -168,8 +168,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
 
     // Republish all events, and check that none is applied twice.
     eventually()
-        .until(
-            () -> pubSub.stats().backlog("projects/promises/subscriptions/invoices-ledger") == 0);
+        .until(() -> pubSub.backlog("projects/promises/subscriptions/invoices-ledger") == 0);
     long applied = count("ledger_entry");
     assertThat(applied).isGreaterThan(ledger);
     int published = publishedIds().size();
@@ -180,8 +179,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
             Long.class);
     eventually().until(() -> publishedIds().size() >= published + again);
     eventually()
-        .until(
-            () -> pubSub.stats().backlog("projects/promises/subscriptions/invoices-ledger") == 0);
+        .until(() -> pubSub.backlog("projects/promises/subscriptions/invoices-ledger") == 0);
     assertThat(count("ledger_entry")).isEqualTo(applied);
   }
 

@@ -1,6 +1,6 @@
 package io.twinbox.dev.deploy;
 
-import io.twinbox.command.reconcile.TotalsFiles;
+import io.twinbox.check.TotalsFiles;
 import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;

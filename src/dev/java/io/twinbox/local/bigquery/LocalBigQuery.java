@@ -31,7 +31,7 @@ import java.util.zip.GZIPInputStream;
  * A BigQuery for tests and the local run. It answers the calls that Google's client makes for
  * queries, and runs the queries with ZetaSQL. Tables are kept in memory.
  */
-public final class LocalBigQuery implements AutoCloseable {
+public class LocalBigQuery implements AutoCloseable {
   /** ZetaSQL warns that it finds no DNS resolver, which it does not need. */
   private static final Logger NAME_RESOLVERS =
       Logger.getLogger("com.google.zetasql.io.grpc.NameResolverRegistry");
@@ -52,15 +52,16 @@ public final class LocalBigQuery implements AutoCloseable {
   /** Why no queries run on this machine, or null if they do. */
   public static final String MISSING = missingEngine();
 
-  private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
-  private final Faults faults = new Faults();
+  volatile Map<String, Table> tables = new ConcurrentHashMap<>();
+  private final FaultPoints faults;
   private final RestApi api;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("local-bigquery").build());
   private final HttpServer server;
 
-  private LocalBigQuery(String project) throws IOException {
+  LocalBigQuery(String project, FaultPoints faults) throws IOException {
+    this.faults = faults;
     api = new RestApi(project, () -> tables, faults, threads);
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.setExecutor(threads);
@@ -94,7 +95,7 @@ public final class LocalBigQuery implements AutoCloseable {
       throw new UnsupportedOperationException(MISSING);
     }
     try {
-      return new LocalBigQuery(project);
+      return new LocalBigQuery(project, new FaultPoints());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -103,10 +104,6 @@ public final class LocalBigQuery implements AutoCloseable {
   /** The value for {@code BIGQUERY_EMULATOR_HOST}. */
   public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
-  }
-
-  public Faults faults() {
-    return faults;
   }
 
   /**
@@ -123,10 +120,6 @@ public final class LocalBigQuery implements AutoCloseable {
         != null) {
       throw new IllegalArgumentException("Table " + table + " already exists");
     }
-  }
-
-  public void dropTable(String dataset, String table) {
-    tables.remove(dataset + "." + table);
   }
 
   /** Takes over the other's tables. A query sees either all the old tables or all the new ones. */
@@ -172,8 +165,8 @@ public final class LocalBigQuery implements AutoCloseable {
       try {
         String path = exchange.getRequestURI().toString();
         JsonNode request = readBody(exchange);
-        Faults.Call call = RestApi.callOf(exchange.getRequestMethod(), path);
-        cut = faults.take(call) == Faults.CUT;
+        FaultPoints.Call call = RestApi.callOf(exchange.getRequestMethod(), path);
+        cut = faults.take(call);
         body = JSON.writeValueAsBytes(faults.edited(api.answer(call, path, request)));
       } catch (ApiError e) {
         status = e.status;

@@ -7,7 +7,7 @@ import com.google.zetasql.LocalService.TableData;
 import com.google.zetasql.Type;
 import com.google.zetasql.Value;
 import com.google.zetasql.ZetaSQLValue.ValueProto;
-import io.twinbox.local.bigquery.Faults.Call;
+import io.twinbox.local.bigquery.FaultPoints.Call;
 import io.twinbox.produce.query.SingleSelectCheck;
 import java.math.BigDecimal;
 import java.time.format.DateTimeFormatter;
@@ -63,11 +63,12 @@ final class RestApi {
 
   private final String project;
   private final Supplier<Map<String, Table>> tables;
-  private final Faults faults;
+  private final FaultPoints faults;
   private final Executor threads;
   private final Map<String, Job> jobs = new ConcurrentHashMap<>();
 
-  RestApi(String project, Supplier<Map<String, Table>> tables, Faults faults, Executor threads) {
+  RestApi(
+      String project, Supplier<Map<String, Table>> tables, FaultPoints faults, Executor threads) {
     this.project = project;
     this.tables = tables;
     this.faults = faults;
@@ -158,7 +159,7 @@ final class RestApi {
       default -> {
         Query query = query(configuration);
         details.put("statementType", "SELECT");
-        if (!faults.areBytesHidden()) {
+        if (!faults.bytesHidden) {
           details.put("totalBytesProcessed", Long.toString(query.bytesProcessed));
         }
         details.set("schema", schema(query));
@@ -200,14 +201,14 @@ final class RestApi {
                             .formatted(limit, query.bytesBilled()));
                   }
                   long started = System.nanoTime();
-                  while (System.nanoTime() - started < faults.queryDuration().toNanos()) {
+                  while (System.nanoTime() - started < faults.queryDuration.toNanos()) {
                     if ((System.nanoTime() - started) / 1_000_000 > timeoutMillis) {
                       throw new ApiError(
                           499, "stopped", "Job execution was cancelled: Job timed out");
                     }
                     LockSupport.parkNanos(5_000_000);
                   }
-                  return faults.areRowsHidden() ? List.of() : query.run();
+                  return faults.rowsHidden ? List.of() : query.run();
                 },
                 threads));
     if (jobs.putIfAbsent(id, job) != null) {
@@ -235,7 +236,7 @@ final class RestApi {
     if (done) {
       try {
         job.await(0);
-        if (!faults.areBytesHidden()) {
+        if (!faults.bytesHidden) {
           details.put("totalBytesProcessed", Long.toString(job.query.bytesProcessed));
           details.put("totalBytesBilled", Long.toString(job.query.bytesBilled()));
         }
@@ -271,7 +272,7 @@ final class RestApi {
         Integer.parseInt(
             parameters.getOrDefault("pageToken", parameters.getOrDefault("startIndex", "0")));
     long asked = Long.parseLong(parameters.getOrDefault("maxResults", "100000"));
-    int to = (int) Math.min(rows.size(), from + Math.min(asked, faults.pageRows()));
+    int to = (int) Math.min(rows.size(), from + Math.min(asked, faults.pageRows));
     boolean int64 = Boolean.parseBoolean(parameters.get("formatOptions.useInt64Timestamp"));
     List<Type> types = List.copyOf(job.query.columns.values());
     ArrayNode page = json.putArray("rows");

@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 /** google.pubsub.v1.Publisher. Other calls fail with UNIMPLEMENTED. */
 final class PublisherService extends PublisherGrpc.PublisherImplBase {
   private final Topics topics;
-  private final LocalPubSubFaults faults;
+  private final Behaviour faults;
 
-  PublisherService(Topics topics, LocalPubSubFaults faults) {
+  PublisherService(Topics topics, Behaviour faults) {
     this.topics = topics;
     this.faults = faults;
   }

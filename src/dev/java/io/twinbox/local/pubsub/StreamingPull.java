@@ -19,7 +19,7 @@ final class StreamingPull implements StreamObserver<StreamingPullRequest> {
   private static final int RESPONSE_BYTES = 500_000;
 
   private final Topics topics;
-  private final LocalPubSubFaults faults;
+  private final Behaviour faults;
   private final ServerCallStreamObserver<StreamingPullResponse> client;
   private volatile SubscriptionQueue queue;
   private StreamingPullRequest opening;
@@ -30,9 +30,7 @@ final class StreamingPull implements StreamObserver<StreamingPullRequest> {
   private boolean closed;
 
   StreamingPull(
-      Topics topics,
-      LocalPubSubFaults faults,
-      ServerCallStreamObserver<StreamingPullResponse> client) {
+      Topics topics, Behaviour faults, ServerCallStreamObserver<StreamingPullResponse> client) {
     this.topics = topics;
     this.faults = faults;
     this.client = client;

@@ -19,9 +19,9 @@ import io.grpc.stub.StreamObserver;
 /** google.pubsub.v1.Subscriber. Other calls fail with UNIMPLEMENTED. */
 final class SubscriberService extends SubscriberGrpc.SubscriberImplBase {
   private final Topics topics;
-  private final LocalPubSubFaults faults;
+  private final Behaviour faults;
 
-  SubscriberService(Topics topics, LocalPubSubFaults faults) {
+  SubscriberService(Topics topics, Behaviour faults) {
     this.topics = topics;
     this.faults = faults;
   }

@@ -54,8 +54,7 @@ final class SubscriptionQueue {
 
   private static final AtomicLong LAST_ACK_ID = new AtomicLong();
 
-  private final LocalPubSubFaults faults;
-  private final LocalPubSubStats stats;
+  private final Behaviour faults;
   private final Map<String, Group> keys = new HashMap<>();
   private final ArrayDeque<Group> ready = new ArrayDeque<>();
   private final Map<String, Entry> leases = new HashMap<>();
@@ -63,10 +62,9 @@ final class SubscriptionQueue {
   private volatile Subscription settings;
   private int size;
 
-  SubscriptionQueue(Subscription settings, LocalPubSubFaults faults, LocalPubSubStats stats) {
+  SubscriptionQueue(Subscription settings, Behaviour faults) {
     this.settings = settings;
     this.faults = faults;
-    this.stats = stats;
   }
 
   Subscription settings() {
@@ -127,10 +125,10 @@ final class SubscriptionQueue {
     for (String ackId : ackIds) {
       Entry entry = leases.get(ackId);
       if (entry != null && seconds > 0) {
-        stats.extended();
+        faults.count(Behaviour.Event.EXTENDED);
         entry.deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
       } else if (entry != null) {
-        stats.nacked();
+        faults.count(Behaviour.Event.NACKED);
         returnToQueue(entry);
       }
     }
@@ -143,7 +141,7 @@ final class SubscriptionQueue {
     for (Entry entry : List.copyOf(leases.values())) {
       // It may have returned to the queue with an earlier message of its key.
       if (entry.deadline - now <= 0 && leases.containsKey(entry.ackId)) {
-        stats.expired();
+        faults.count(Behaviour.Event.EXPIRED);
         returnToQueue(entry);
       }
     }
@@ -196,7 +194,7 @@ final class SubscriptionQueue {
     entry.ackId = Long.toString(LAST_ACK_ID.incrementAndGet(), 36);
     entry.deadline = System.nanoTime() + stream.ackDeadline().toNanos();
     leases.put(entry.ackId, entry);
-    stats.delivered();
+    faults.count(Behaviour.Event.DELIVERED);
     stream.send(
         ReceivedMessage.newBuilder().setAckId(entry.ackId).setMessage(entry.message).build());
     offer(group);

@@ -17,12 +17,10 @@ final class Topics {
   private final Map<String, Topic> topics = new ConcurrentHashMap<>();
   private final Map<String, SubscriptionQueue> subscriptions = new ConcurrentHashMap<>();
   private final AtomicLong lastMessageId = new AtomicLong(System.currentTimeMillis() * 1_000);
-  private final LocalPubSubFaults faults;
-  private final LocalPubSubStats stats;
+  private final Behaviour faults;
 
-  Topics(LocalPubSubFaults faults, LocalPubSubStats stats) {
+  Topics(Behaviour faults) {
     this.faults = faults;
-    this.stats = stats;
   }
 
   Topic createTopic(Topic topic) {
@@ -47,7 +45,7 @@ final class Topics {
     Limits.checkName("subscriptions", settings.getName());
     topic(settings.getTopic());
     Subscription checked = Limits.check(settings);
-    SubscriptionQueue queue = new SubscriptionQueue(checked, faults, stats);
+    SubscriptionQueue queue = new SubscriptionQueue(checked, faults);
     if (subscriptions.putIfAbsent(settings.getName(), queue) != null) {
       throw alreadyExists(settings.getName());
     }
@@ -92,7 +90,7 @@ final class Topics {
               .setPublishTime(time)
               .build());
     }
-    stats.published(topic, published);
+    faults.published(topic, published);
     subscriptionsOf(topic).forEach(queue -> queue.add(published));
     return published.stream().map(PubsubMessage::getMessageId).toList();
   }

@@ -4,11 +4,11 @@ import com.google.common.base.Joiner;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
+import io.twinbox.project.Project;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -35,13 +35,15 @@ public final class NamedFolders {
   }
 
   private final List<Named> folders = new ArrayList<>();
+  private final Project project;
   private boolean hasOverriddenNames;
 
   /** Finds the topic and consumer folders of the project that contains {@code start}, if any. */
   public NamedFolders(Path start) {
     Path here = Folders.absolute(Path.of("."));
-    for (Path dir :
-        Folders.in(Folders.project(start).map(top -> top.resolve("topics")).stream().toList())) {
+    project =
+        Project.in(Folders.project(start).map(top -> top.resolve("topics")).stream().toList());
+    for (Path dir : project.folders()) {
       Path shown = dir.getParent().startsWith(here) ? here.relativize(dir) : dir;
       try {
         add(shown);
@@ -54,7 +56,7 @@ public final class NamedFolders {
   }
 
   private void add(Path dir) {
-    Environment settings = TopicSettings.read(dir, Map.of());
+    Environment settings = project.settings(dir);
     Named actual = Named.of(settings);
     // Take the topic's and consumer's names from the folder's files. An environment variable such
     // as TWINBOX_CONSUMER would override them, and give every folder the same name.
@@ -76,7 +78,7 @@ public final class NamedFolders {
   void requireValid(String folderName) {
     folders.stream()
         .filter(it -> (it.topic + it.consumer).isEmpty() && Folders.name(it.dir).equals(folderName))
-        .forEach(it -> SettingsCheck.requireValidNames(TopicSettings.read(it.dir, Map.of())));
+        .forEach(it -> SettingsCheck.requireValidNames(project.settings(it.dir)));
   }
 
   /** Returns the folders that match the selection. A configured name wins over a folder's name. */

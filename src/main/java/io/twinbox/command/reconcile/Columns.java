@@ -1,5 +1,6 @@
 package io.twinbox.command.reconcile;
 
+import io.twinbox.check.TotalsFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.twinbox.command.reconcile;
 
+import io.twinbox.check.TotalsFiles;
 import io.twinbox.command.reconcile.Columns.Column;
 import io.twinbox.config.QueryText;
 import io.twinbox.produce.LocalLimitException;

@@ -1,6 +1,7 @@
 package io.twinbox.command.reconcile;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.check.TotalsFiles;
 import io.twinbox.command.reconcile.Balance.Result;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;

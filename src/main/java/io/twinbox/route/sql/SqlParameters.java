@@ -27,7 +27,7 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
   public record Placeholder(int start, int end, String name, boolean list) {}
 
   private static final Pattern NAME =
-      Pattern.compile("(in:)?(\\w+|\\$(?:simple)?\\{)", Pattern.UNICODE_CHARACTER_CLASS);
+      Pattern.compile("(in:)?(\\w*)", Pattern.UNICODE_CHARACTER_CLASS);
 
   private static final Pattern IN_LIST =
       Pattern.compile(
@@ -61,11 +61,12 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
       int end = colon + 1;
       if (end < code.length() && isMark(code.charAt(end), mark)) {
         Matcher name = NAME.matcher(sql).region(end + 1, sql.length());
-        if (name.lookingAt()) {
-          end =
-              name.group(2).endsWith("{")
-                  ? ExprReader.endOfFunction(sql, name.start(2))
-                  : name.end();
+        int last =
+            name.lookingAt()
+                ? Math.max(name.end(), ExprReader.endOfFunction(sql, name.start(2)))
+                : 0;
+        if (last > name.start(2)) {
+          end = last;
           all.add(
               new Placeholder(
                   colon, end, sql.substring(name.start(2), end), name.group(1) != null));

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.springframework.mock.env.MockEnvironment;
 
 class GivenRowsTest {
 
-  private static final LocalBigQuery BIG_QUERY = LocalBigQuery.start("shop");
+  private static final TestBigQuery BIG_QUERY = TestBigQuery.start("shop");
 
   private static final Map<String, String> NO_ORDERS = Map.of("shop.orders", "[]");
 

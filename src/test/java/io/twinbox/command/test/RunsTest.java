@@ -3,7 +3,7 @@ package io.twinbox.command.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.command.test.TopicTests.Result;
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.testing.TwinboxTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RunsTest {
 
-  private static final LocalBigQuery BIG_QUERY = LocalBigQuery.start("local");
+  private static final TestBigQuery BIG_QUERY = TestBigQuery.start("local");
   private static final DataSource DATABASE = TwinboxTest.dataSource(TwinboxTest.createDatabase());
 
   private static final String ROWS =

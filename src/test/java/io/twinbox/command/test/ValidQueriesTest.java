@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import io.twinbox.local.rows.SourceTables;
 import io.twinbox.produce.LocalLimitException;
 import io.twinbox.produce.Progress;
@@ -33,7 +33,7 @@ import org.springframework.mock.env.MockEnvironment;
 @Tag("slow")
 class ValidQueriesTest {
 
-  private static final LocalBigQuery BIG_QUERY = LocalBigQuery.start("shop");
+  private static final TestBigQuery BIG_QUERY = TestBigQuery.start("shop");
 
   private static final String COSTS =
       """

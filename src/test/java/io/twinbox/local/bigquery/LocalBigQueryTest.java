@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Test;
 /** The sample topic's query and a few others, through Google's client. */
 class LocalBigQueryTest {
   private static final int ROWS = 3_000;
-  private static LocalBigQuery local;
+  private static TestBigQuery local;
   private static BigQuery client;
 
   @BeforeAll
   static void start() {
-    local = LocalBigQuery.start("project");
+    local = TestBigQuery.start("project");
     InvoicesSample.addTo(local, ROWS);
     client =
         BigQueryOptions.newBuilder()

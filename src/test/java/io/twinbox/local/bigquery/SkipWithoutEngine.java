@@ -8,8 +8,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * Skips tests that start a {@link LocalBigQuery}, and classes that have one in a field, if its
- * query engine is unavailable on this machine. JUnit detects this extension automatically.
+ * Skips tests that start a {@link TestBigQuery}, and classes that have one in a field, if its query
+ * engine is unavailable on this machine. JUnit detects this extension automatically.
  */
 public final class SkipWithoutEngine implements ExecutionCondition, TestExecutionExceptionHandler {
 
@@ -32,7 +32,7 @@ public final class SkipWithoutEngine implements ExecutionCondition, TestExecutio
   private static boolean hasBigQuery(Class<?> test) {
     return test != null
         && (Arrays.stream(test.getDeclaredFields())
-                .anyMatch(field -> field.getType() == LocalBigQuery.class)
+                .anyMatch(field -> field.getType() == TestBigQuery.class)
             || hasBigQuery(test.getSuperclass()));
   }
 }

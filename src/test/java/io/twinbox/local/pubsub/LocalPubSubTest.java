@@ -8,13 +8,14 @@ import io.grpc.Status;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The contract, and what Google documents but its emulator does not do. */
 class LocalPubSubTest extends PubSubContract {
-  private final LocalPubSub pubSub = LocalPubSub.start();
+  private final TestPubSub pubSub = TestPubSub.start();
 
   @Override
   String startPubSub() {
@@ -127,6 +128,6 @@ class LocalPubSubTest extends PubSubContract {
 
     stream.eventuallyReceives("at once", "at once", "later", "later");
     acknowledge(stream.ackId("later"));
-    eventually().until(() -> pubSub.stats().backlog(subscription) == 2);
+    eventually().until(() -> pubSub.backlog(subscription) == 2);
   }
 }

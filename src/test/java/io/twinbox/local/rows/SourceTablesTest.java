@@ -3,7 +3,7 @@ package io.twinbox.local.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.bigquery.TestBigQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class SourceTablesTest {
   }
 
   private List<String> load(Path... folders) {
-    try (LocalBigQuery bigQuery = LocalBigQuery.start("local")) {
+    try (TestBigQuery bigQuery = TestBigQuery.start("local")) {
       SourceTables.load(List.of(folders), bigQuery, notes::add);
       return bigQuery.tables();
     }

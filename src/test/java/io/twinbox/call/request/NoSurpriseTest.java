@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.FreePort;
 import io.twinbox.local.provider.LocalProvider;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
+import java.net.Socket;
 import java.net.URLDecoder;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLServerSocketFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a request has what the route says, and that a response means what it seems to. */
-class TextOrObjectTest extends CallRouteFixture {
+class NoSurpriseTest extends CallRouteFixture {
 
   private static final String PARSE = "- unmarshal: {json: {}}\n- ";
 
@@ -78,6 +82,27 @@ class TextOrObjectTest extends CallRouteFixture {
     assertThat(failure).hasMessageContaining("207");
     assertThat(failure.mayHaveBeenMade()).isTrue();
     assertThat(call(CHARGE + "?okStatusCodeRange=200-299", Map.of())).isEqualTo("[]");
+  }
+
+  @Test
+  void aServerWithOnlyWeakCiphersIsNamedAsAPossibleCause() throws Exception {
+    try (SSLServerSocket server =
+        (SSLServerSocket)
+            SSLServerSocketFactory.getDefault()
+                .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      server.setEnabledCipherSuites(new String[] {"TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256"});
+      Thread.startVirtualThread(() -> {
+        try (Socket client = server.accept()) {
+          client.getInputStream().readAllBytes();
+        } catch (IOException e) {
+          // The handshake fails.
+        }
+      });
+
+      assertThat(failure("- to: https://127.0.0.1:" + server.getLocalPort()))
+          .hasMessageContaining("CBC")
+          .returns(false, CallException::mayHaveBeenMade);
+    }
   }
 
   @Test

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.ToIntFunction;
 
 /** What the local Pub/Sub has done since it started. */
 public final class LocalPubSubStats {
@@ -17,22 +16,14 @@ public final class LocalPubSubStats {
   private final LongAdder extended = new LongAdder();
   private final LongAdder expired = new LongAdder();
   private final Map<String, ArrayDeque<PubsubMessage>> lastMessages = new HashMap<>();
-  private final ToIntFunction<String> backlog;
 
-  LocalPubSubStats(ToIntFunction<String> backlog) {
-    this.backlog = backlog;
-  }
+  LocalPubSubStats() {}
 
   /** The last 10,000 messages published to a topic, by its full name. */
   public List<PubsubMessage> publishedMessages(String topic) {
     synchronized (lastMessages) {
       return List.copyOf(lastMessages.getOrDefault(topic, new ArrayDeque<>()));
     }
-  }
-
-  /** How many messages of a subscription are not acknowledged yet, by its full name. */
-  public int backlog(String subscription) {
-    return backlog.applyAsInt(subscription);
   }
 
   /** Deliveries to subscribers, including redeliveries. */
@@ -65,19 +56,14 @@ public final class LocalPubSubStats {
     }
   }
 
-  void delivered() {
-    delivered.increment();
-  }
-
-  void nacked() {
-    nacked.increment();
-  }
-
-  void extended() {
-    extended.increment();
-  }
-
-  void expired() {
-    expired.increment();
+  void count(Behaviour.Event event) {
+    LongAdder counter =
+        switch (event) {
+          case DELIVERED -> delivered;
+          case NACKED -> nacked;
+          case EXTENDED -> extended;
+          case EXPIRED -> expired;
+        };
+    counter.increment();
   }
 }

@@ -1,13 +1,11 @@
-package io.twinbox.command.reconcile;
+package io.twinbox.check;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
-import io.twinbox.files.MisnamedFiles;
 import io.twinbox.files.Snapshot;
 import io.twinbox.files.TopicFile;
 import io.twinbox.produce.query.SingleSelectCheck;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,15 +25,8 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
     return folder.resolve(name + (isInPostgres ? ".totals.expected.sql" : ".totals.bigquery.sql"));
   }
 
-  Path postgres() {
+  public Path postgres() {
     return folder.resolve(name + ".totals.postgres.sql");
-  }
-
-  /** Finds the totals of a folder that reconcile would skip, or could not compare. */
-  public static List<Finding> mistakesIn(Path dir) {
-    List<Finding> mistakes = new ArrayList<>(MisnamedFiles.totalsIn(dir));
-    in(dir).forEach(pair -> mistakes.addAll(pair.check()));
-    return mistakes;
   }
 
   public List<Finding> check() {

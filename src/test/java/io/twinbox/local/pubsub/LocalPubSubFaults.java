@@ -11,16 +11,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.snakeyaml.engine.v2.events.Event;
 
 /** Makes the local Pub/Sub fail in the ways that the real one does. */
-public final class LocalPubSubFaults {
+public final class LocalPubSubFaults implements Behaviour {
 
   private record Share(double share, long seed) {
     /** Picks the same messages each time, by their event's id. */
     boolean includes(PubsubMessage message) {
-      String id = message.getAttributesOrDefault("outbox_id", message.getMessageId());
-      long hash = (id.hashCode() + seed) * 0x9e3779b97f4a7c15L;
-      return (hash >>> 11) * 0x1.0p-53 < share;
+      return Behaviour.isIn(share, seed, message);
     }
   }
 
@@ -88,7 +87,19 @@ public final class LocalPubSubFaults {
   private volatile Status streamError;
   private volatile boolean keepAlives;
 
+  final LocalPubSubStats stats = new LocalPubSubStats();
+
   LocalPubSubFaults() {}
+
+  @Override
+  public void published(String topic, List<PubsubMessage> messages) {
+    stats.published(topic, messages);
+  }
+
+  @Override
+  public void count(Event event) {
+    stats.count(event);
+  }
 
   /** Redelivers a share of the messages, from 0 to 1, after they were acknowledged. */
   public void redeliverAcknowledged(double share, long seed) {
@@ -140,27 +151,32 @@ public final class LocalPubSubFaults {
     twice = NONE;
   }
 
-  void openStream() {
+  @Override
+  public void openStream() {
     Status error = streamError;
     if (error != null) {
       throw error.asRuntimeException();
     }
   }
 
-  boolean sendsKeepAlives() {
+  @Override
+  public boolean sendsKeepAlives() {
     return keepAlives;
   }
 
-  boolean redeliversAcknowledged(PubsubMessage message) {
+  @Override
+  public boolean redeliversAcknowledged(PubsubMessage message) {
     return redelivered.includes(message);
   }
 
-  boolean deliversTwice(PubsubMessage message) {
+  @Override
+  public boolean deliversTwice(PubsubMessage message) {
     return twice.includes(message);
   }
 
   /** Answers a publish call as the rules and holds say. */
-  void publish(
+  @Override
+  public void publish(
       PublishRequest request,
       StreamObserver<PublishResponse> client,
       Supplier<PublishResponse> work) {

@@ -11,17 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** Makes the local BigQuery fail in the ways that the real one does. */
-public final class Faults {
-  /** The calls that can be made to fail. */
-  public enum Call {
-    INSERT_JOB,
-    GET_JOB,
-    CANCEL_JOB,
-    QUERY,
-    QUERY_RESULTS,
-    TABLE_DATA
-  }
-
+public final class Faults extends FaultPoints {
   /** BigQuery's quota for tabledata.list. */
   private static final int ROWS_PER_SECOND = 150_000;
 
@@ -33,12 +23,8 @@ public final class Faults {
   private final Queue<ApiError> jobErrors = new ConcurrentLinkedQueue<>();
   private int rowsPerSecond = ROWS_PER_SECOND;
   private long quotaUsedUntil = System.nanoTime();
-  private volatile Duration queryDuration = Duration.ZERO;
-  private volatile int pageRows = Integer.MAX_VALUE;
   private final Map<String, String> replacements = new ConcurrentHashMap<>();
   private volatile Consumer<JsonNode> edit = response -> {};
-  private volatile boolean bytesHidden;
-  private volatile boolean rowsHidden;
 
   Faults() {
     for (Call call : Call.values()) {
@@ -103,6 +89,7 @@ public final class Faults {
     replacements.put(value, replacement);
   }
 
+  @Override
   String returned(String value) {
     return value == null ? null : replacements.getOrDefault(value, value);
   }
@@ -112,6 +99,7 @@ public final class Faults {
     this.edit = edit;
   }
 
+  @Override
   JsonNode edited(JsonNode response) {
     edit.accept(response);
     return response;
@@ -155,17 +143,19 @@ public final class Faults {
     return calls.get(call).get();
   }
 
-  /** Counts a call. Returns {@link #CUT} or null, or throws the call's error. */
-  ApiError take(Call call) {
+  /** Counts a call. */
+  @Override
+  boolean take(Call call) {
     calls.get(call).incrementAndGet();
     ApiError error = next.get(call).poll();
     if (error != null && error.status != 200) {
       throw error;
     }
-    return error == NONE ? null : error;
+    return error == CUT;
   }
 
   /** Rejects a page if earlier ones have used up the quota of the next second. */
+  @Override
   synchronized void chargeRows(int rows) {
     long now = System.nanoTime();
     long ahead = Math.max(0, quotaUsedUntil - now);
@@ -179,23 +169,8 @@ public final class Faults {
     quotaUsedUntil = now + ahead + rows * 1_000_000_000L / rowsPerSecond;
   }
 
+  @Override
   ApiError takeJobError() {
     return jobErrors.poll();
-  }
-
-  Duration queryDuration() {
-    return queryDuration;
-  }
-
-  boolean areBytesHidden() {
-    return bytesHidden;
-  }
-
-  boolean areRowsHidden() {
-    return rowsHidden;
-  }
-
-  int pageRows() {
-    return pageRows;
   }
 }
