@@ -164,6 +164,13 @@ final class MisleadingExpression implements Rule.Waivable {
           "a setting's default is not evaluated, so the result would be its text",
           "Write ${properties:NAME:} ?: ${body[name]}.");
     }
+    if (part instanceof Expr.Call call
+        && call.is("replace")
+        && call.arguments().stream().limit(2).anyMatch(it -> !it.reads().isEmpty())) {
+      place.add(
+          "`replace` takes its first two arguments as they are written",
+          "Write a template, such as `Dear ${body[name]}`, or replace in SQL.");
+    }
     if (part.is("split") && !part.parts().isEmpty()) {
       checkSeparator(part.parts().getLast().unquoted(), place);
     }

@@ -1,8 +1,10 @@
 package io.twinbox.check;
 
+import io.twinbox.call.request.Assignments;
 import io.twinbox.call.walk.Request;
 import io.twinbox.config.PropertiesFileCheck;
 import io.twinbox.errors.Finding;
+import io.twinbox.expression.Texts;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.Waiver;
 import io.twinbox.produce.query.QueryModel;
@@ -64,12 +66,21 @@ final class Report {
     return place(Finding.at(step, "", ""), () -> Steps.isWaived(step), IN_NOTE);
   }
 
-  /** A request is also waived by the note of a step that prepares it. */
+  /** A request is also waived by the note of a step that sets its key, its URL or its body. */
   Place at(Request request) {
-    return request.way().preparation().stream().anyMatch(Steps::isWaived)
+    return request.way().preparation().stream()
+                .filter(Report::setsPartOfRequest)
+                .anyMatch(Steps::isWaived)
             && rule instanceof Rule.Waivable
         ? (_, _) -> {}
         : at(request.step());
+  }
+
+  private static boolean setsPartOfRequest(ProcessorDefinition<?> step) {
+    return !Steps.body(step).isEmpty()
+        || Steps.assignments(step).keySet().stream()
+            .anyMatch(
+                name -> Assignments.urlFormat(name) != null || Texts.KEY_NAME.matcher(name).find());
   }
 
   Place at(Statement statement, int position) {

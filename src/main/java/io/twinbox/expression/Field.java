@@ -23,6 +23,15 @@ record Field(String source, Read read, List<String> keys) {
         : null;
   }
 
+  /** Returns the field's value, or null unless only objects lead to it. */
+  Object value(Exchange exchange) {
+    Object value = Absent.read(read.scope(), read.name().unquoted(), exchange);
+    for (String key : keys) {
+      value = value instanceof Map<?, ?> fields ? fields.get(key) : null;
+    }
+    return read.isField() ? value : null;
+  }
+
   /**
    * Returns why the field is absent, or null if it has a value. A list index that is out of range
    * is left for Camel to report.

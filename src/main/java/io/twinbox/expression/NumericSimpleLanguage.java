@@ -83,9 +83,21 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
     // The placeholders after an init block need its variables, so they cannot be tried alone.
     List<Expr> parts = tree.source().contains("$init{") ? List.of(tree) : tree.pieces();
     List<Expr> ternaries = parts.stream().filter(part -> part.has("?")).toList();
+    List<Expression> flags =
+        tree.all()
+            .filter(it -> it.is("?"))
+            .map(it -> it.parts().getFirst())
+            .filter(it -> it instanceof Expr.Read read && read.isField())
+            .map(it ->
+                super.createExpression(
+                    Expr.of(it.source()) instanceof Expr.Text
+                        ? "${" + it.source() + "}"
+                        : it.source()))
+            .toList();
     return Texts.wrap(
         template,
         exchange -> {
+          flags.forEach(flag -> Guards.withOneReading(flag.evaluate(exchange, Object.class)));
           for (Expr ternary : ternaries) {
             UnmatchedXPaths.requireOneReading(
                 ternary, exchange, it -> textOf(ternary.source(), it));

@@ -24,9 +24,7 @@ import org.apache.camel.util.StringHelper;
  */
 public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
-  /**
-   * Creates each function from the texts of its arguments. {@link Guards} inserts the last three.
-   */
+  /** Creates each function from the texts of its arguments. Some are only for {@link Guards}. */
   private static final Map<String, BiFunction<SimpleFunctions, String[], Expression>> FUNCTIONS =
       Map.ofEntries(
           entry("list", SimpleFunctions::list),

@@ -34,7 +34,11 @@ public final class Template extends ExpressionAdapter {
    * @param givesSetting whether its value is a setting or the route's own text
    */
   private record Node(
-      Expr tree, Expression expression, Predicate<Exchange> givesSetting, Field field) {
+      Expr tree,
+      Expression expression,
+      Predicate<Exchange> givesSetting,
+      Field field,
+      List<Field> usedAsText) {
 
     boolean isLiteral() {
       return tree instanceof Expr.Text;
@@ -77,6 +81,20 @@ public final class Template extends ExpressionAdapter {
       return value;
     }
   }
+
+  /** The functions that would turn an object into a text such as {city=Bonn}. */
+  private static final String[] TEXT_FUNCTIONS = {
+    "capitalize",
+    "concat",
+    "join",
+    "lowercase",
+    "normalizeWhitespace",
+    "replace",
+    "string",
+    "substring",
+    "trim",
+    "uppercase"
+  };
 
   private static final Pattern ENCODER =
       Pattern.compile("(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(");
@@ -148,6 +166,9 @@ public final class Template extends ExpressionAdapter {
 
   private static Object value(Node node, Exchange exchange) {
     Object value = node.evaluate(exchange);
+    if (!Texts.of(exchange).buildsKey()) {
+      node.usedAsText.forEach(it -> Texts.requireText(it.value(exchange), it.source()));
+    }
     // Camel bypasses Secrets for the environment, so the trailing line break is still there.
     if (value instanceof String text
         && beginsWithVariable(node.tree)
@@ -211,7 +232,18 @@ public final class Template extends ExpressionAdapter {
       part.init(camelContext);
       Expr tree =
           node instanceof LiteralNode ? new Expr.Text(node.toString()) : Expr.of(node.toString());
-      return new Node(tree, part, trust(node, tree), Field.of(tree));
+      return new Node(
+          tree,
+          part,
+          trust(node, tree),
+          Field.of(tree),
+          tree.is(TEXT_FUNCTIONS)
+              ? tree.parts().stream()
+                  .flatMap(it -> it.pieces().stream())
+                  .map(Field::of)
+                  .filter(Objects::nonNull)
+                  .toList()
+              : List.of());
     }
 
     /** Trust follows the value, so a setting does not pass it on to a default from the message. */

@@ -1,12 +1,10 @@
 package io.twinbox.files;
 
 import io.twinbox.errors.Finding;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * Recognises the comments and string literals in SQL by the database's rules, so that a search for
@@ -68,15 +66,6 @@ public final class SqlText {
   /** Returns the SQL with spaces in place of comments. Offsets and line numbers are preserved. */
   public String uncommented() {
     return uncommented.toString();
-  }
-
-  /** Returns the offsets at which comments contain the phrase, in upper or lower case. */
-  List<Integer> commentsWith(String phrase) {
-    return IntStream.range(0, sql.length())
-        .filter(i ->
-            uncommented.charAt(i) == ' ' && sql.regionMatches(true, i, phrase, 0, phrase.length()))
-        .boxed()
-        .toList();
   }
 
   public String withoutEnd() {

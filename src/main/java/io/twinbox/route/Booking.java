@@ -36,7 +36,7 @@ public record Booking(List<Request> requests) {
 
   private static final String PROPERTY = "twinboxUnbooked";
   private static final String SKIPPED =
-      "The call has had an effect, but the handler has skipped the event, so nothing would record it. Give the call the handler's condition. Then undo the effect and run inbox-discard, or change the handler and run inbox-replay. If the request is meant for such events too, put it into `filter: {constant: true, steps: [...]}`";
+      "The call has had an effect, but the handler has skipped the event, so nothing would record it. Give the call the handler's condition. Then undo the effect and run inbox-discard, or change the handler and run inbox-replay. If the request is meant for such events too, write `on purpose` in the `note` of the step that skips them";
 
   public boolean isNeededAfter(Set<NamedNode> succeeded) {
     return requests.stream().anyMatch(it -> it.needsBooking() && succeeded.contains(it.step()));
@@ -100,7 +100,8 @@ public record Booking(List<Request> requests) {
     if (handlerWrites
         && !reads
         && !writes(step, camel)
-        && !(Steps.isWaived(step) && !Steps.conditions(step).isEmpty())) {
+        && !(Steps.isWaived(step)
+            && Steps.is(step, "choice", "filter", "loop", "split", "validate"))) {
       return target;
     }
     return WatchedStep.before(

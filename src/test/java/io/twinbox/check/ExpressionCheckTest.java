@@ -154,6 +154,22 @@ class ExpressionCheckTest {
   }
 
   @Test
+  void theConditionOfATernaryFailsIfItCouldMeanNo() {
+    check(setBody("${${body[rate]} ? 'yes' : 'no'}"));
+    assertThat(result()).isEqualTo("fails");
+    check(setBody("${${body[id]} ? 'yes' : 'no'}"));
+    assertThat(result()).isEqualTo("yes");
+  }
+
+  @Test
+  void replaceWithAValueThatItWouldNotEvaluateIsRefused() {
+    String step = setBody("${replace(NAME,${body[id]},Dear NAME)}");
+    assertThat(check(step)).hasSize(1);
+    check(step.replace("{simple", "{note: on purpose, simple"));
+    assertThat(result()).isEqualTo("Dear ${body[id]}");
+  }
+
+  @Test
   void theFunctionLongDropsNoDecimals() {
     check(setBody("${long:body[total]}"));
     assertThat(Causes.describe(HANDLERS.run(PAYLOAD, Map.of()).getException()))

@@ -29,7 +29,7 @@ public final class RulesPage {
 
             `check`, `test`, the start of a process and a reload use the same rules. A finding ends with the name of its rule, such as `[key-without-event]`.
 
-            An exact rule cannot be waived. Any other errs on the safe side. If it refuses something that is right, write `on purpose` and your reason where it applies: in the step's `note`, or in a comment on that line of SQL. This waives all such rules at that place. A request is also waived by a note on one of the steps since the previous request.
+            An exact rule cannot be waived. Any other errs on the safe side. If it refuses something that is right, write `on purpose` and your reason where it applies: in the step's `note`, or in a comment on that line of SQL. This waives all such rules at that place. A request is also waived by a note on the step that sets its key, its URL or its body.
 
             ```yaml
             - setHeader:

@@ -25,8 +25,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Runs the examples in the rules' comments. Each line adds to a file in a small project, for the
- * refused example, the accepted one or both. Files are named relative to the topic's folder.
+ * Runs the examples in the rules' comments. A line such as {@code refused FILE: TEXT} adds to a
+ * file in the topic orders, which has the consumer ledger. It begins with refused, accepted or
+ * both. The files handler and call take one step per line. In query, COLUMNS and NEW stand for the
+ * usual columns and time range.
  */
 class RulesTest {
 
@@ -148,7 +150,10 @@ class RulesTest {
               .replace("NEW", "ts >= @since AND ts < @until")
           + (waiver.isEmpty() ? "" : " -- " + waiver);
     }
-    return waiver.isEmpty() ? text : text.replaceFirst("^(\\w+: \\{)", "$1note: " + waiver + ", ");
+    return waiver.isEmpty()
+        ? text
+        : text.replaceFirst("^to: (http\\S+)", "to: {uri: '$1'}")
+            .replaceFirst("^(\\w+: \\{)", "$1note: " + waiver + ", ");
   }
 
   /** Completes the folders, without replacing what the example has set. */

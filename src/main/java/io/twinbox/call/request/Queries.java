@@ -3,12 +3,12 @@ package io.twinbox.call.request;
 import com.google.common.base.Splitter;
 import com.google.common.escape.Escaper;
 import com.google.common.escape.Escapers;
+import com.google.common.net.PercentEscaper;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.camel.Exchange;
@@ -25,8 +25,7 @@ final class Queries {
   private static final Escaper RESERVED =
       Escapers.builder().addEscape('[', "%5B").addEscape(']', "%5D").addEscape(';', "%3B").build();
 
-  /** Matches a value in RAW(…), which can contain an ampersand. */
-  private static final Pattern RAW = Pattern.compile("=RAW(\\(.*?\\)|\\{.*?})(?=&|$)");
+  private static final Escaper LETTERS = new PercentEscaper("%", false);
 
   private Queries() {}
 
@@ -37,22 +36,14 @@ final class Queries {
   static String asWritten(String uri, HttpEndpoint endpoint) {
     List<String> ofCamel = new ArrayList<>(fields(endpoint.getHttpUri().getRawQuery()));
     List<String> kept = new ArrayList<>();
-    for (String field : fields(StringHelper.after(RAW.matcher(uri).replaceAll("=RAW"), "?"))) {
-      String own =
-          ofCamel.stream()
-              .filter(other -> name(other).equals(name(field)))
-              .findFirst()
-              .orElse(null);
-      // Camel removes its options, and changes or drops the names that no option could have.
-      if (own == null && name(field).strip().matches("[\\w.-]*")) {
-        continue;
-      }
-      if (own == null && field.endsWith("=RAW")) {
-        throw new IllegalArgumentException(
-            "Camel drops the field %s. Set it in the header CamelHttpQuery".formatted(name(field)));
-      }
-      ofCamel.remove(own);
-      kept.add(field.endsWith("=RAW") ? own : RESERVED.escape(field));
+    for (String field : fields(StringHelper.after(uri, "?"))) {
+      ofCamel.stream()
+          .filter(other -> name(other).equals(name(field)))
+          .findFirst()
+          .ifPresent(other -> {
+            ofCamel.remove(other);
+            kept.add(field.contains("=RAW") ? other : RESERVED.escape(field));
+          });
     }
     return kept.isEmpty() ? null : String.join("&", kept);
   }
@@ -84,9 +75,9 @@ final class Queries {
   }
 
   private static String name(String field) {
-    // The decoder takes each character for a byte.
-    byte[] name = StringHelper.before(field, "=", field).getBytes(StandardCharsets.UTF_8);
+    // The decoder garbles any letter that is not encoded yet. Camel writes a space as +.
     return PercentCodec.decode(
-        new String(name, StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+            LETTERS.escape(StringHelper.before(field, "=", field)), StandardCharsets.UTF_8)
+        .replace('+', ' ');
   }
 }

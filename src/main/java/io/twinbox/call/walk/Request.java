@@ -12,9 +12,12 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 
 /**
- * An HTTP request that a call can send. Its texts are {@link Symbols}.
+ * An HTTP request that a call can send. Its texts are {@link Symbols}, in which | separates what
+ * the branches of a route have set.
  *
  * @param method is {@link #IMPLIED} if the route names none
+ * @param host is in lower case, with any port but 443
+ * @param url has no slashes after its scheme
  * @param headers those that the route has set for it
  * @param keys its idempotency keys
  * @param needsKey whether the service could act twice on a repeat, unless it recognises the keys

@@ -150,6 +150,12 @@ class KeysTest extends CallRouteFixture {
         .containsExactly(rule);
     assertThat(mistakes(route(steps + " ;; to: {uri: PROVIDER/a, note: On purpose}"))).isEmpty();
     assertThat(mistakes(route(steps + " ;; $POST?httpMethod=PUT"))).isEmpty();
+    for (String note : List.of("For reconciliation purposes", "Not on purpose")) {
+      assertThat(mistakes(route(steps + " ;; to: {uri: PROVIDER/a, note: " + note + "}")))
+          .hasSize(1);
+    }
+    assertThat(mistakes(route(steps + " ;; log: {message: a, note: On purpose} ;; $POST")))
+        .hasSize(1);
   }
 
   @Test

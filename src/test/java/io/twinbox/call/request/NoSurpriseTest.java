@@ -39,6 +39,7 @@ class NoSurpriseTest extends CallRouteFixture {
         "setBody: {simple: '<p>${body[FIELD]}</p>'}",
         "setHeader: {name: X-To, simple: '${body[FIELD]}'}",
         "setHeader: {name: X-To, simple: 'to ${body[FIELD]}'}",
+        "setBody: {simple: '${map(a, ${uppercase(${body[FIELD]})})}'}",
         "setHeader: {name: CamelHttpPath, simple: '/a/${body[FIELD]}'}"
       })
   void anObjectIsNotSentWhereTextIsNeeded(String step) {
@@ -68,10 +69,10 @@ class NoSurpriseTest extends CallRouteFixture {
 
   @Test
   void aFieldOfTheUriIsSentWhateverItsLetters() {
-    call(CHARGE + "?a=1&libellé=x&é[]=ü", Map.of());
+    call(CHARGE + "?a=1&libellé=x&é[]=ü&b%20c=2&à=RAW(d&e)", Map.of());
 
     assertThat(URLDecoder.decode(request().path(), UTF_8))
-        .isEqualTo("/charges?a=1&libellé=x&é[]=ü");
+        .isEqualTo("/charges?a=1&libellé=x&é[]=ü&b c=2&à=d&e");
   }
 
   @Test

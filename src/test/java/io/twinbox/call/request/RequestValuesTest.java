@@ -220,7 +220,7 @@ class RequestValuesTest extends CallRouteFixture {
           a := $V++                                               | arithmetic
           a := a=$V ;; b := $A ;; body := ${trim($B)}             | not escaped yet
           a := "a": "$V" ;; convertVariableTo: {name: a, type: 'byte[]'} | not escaped yet
-          a := {"a": "NAME"} ;; body := ${replace(NAME,$V,$A)}    | not escaped yet
+          a := {"a": "NAME"} ;; body := ${concat($V,$A)}          | not escaped yet
           body := <mail><to>$V</to></mail>                        |
           body := <$V>a</mail>                                    | cannot escape
           body := <Action required> $V                            | cannot escape
