@@ -35,25 +35,30 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   /** Rejects functions that truncate decimals. */
   private static void requireDecimals(String text) {
     for (Expr function : Expr.of(text).all().toList()) {
-      // The rule misleading-expression reports the ternaries whose operands are in braces.
-      boolean rounds =
-          function.is("?")
-              ? Expr.of(function.parts().getFirst().source()) instanceof Expr.Text
-                  && function
-                      .parts()
-                      .getFirst()
-                      .all(Expr.Operation.class)
-                      .anyMatch(it -> it.comparesNumbers() && !it.source().endsWith("'"))
-              : function instanceof Expr.Call && function.is("abs", "average", "max", "min", "sum");
-      if (rounds) {
-        throw new IllegalArgumentException(
-            "`%s` would treat 100.75 as 100. Calculate in SQL, and compare in a `choice`"
-                .formatted(
-                    function instanceof Expr.Call call
-                        ? call.name()
-                        : function.parts().getFirst().source() + " ?"));
+      if (function instanceof Expr.Call call && call.is("abs", "average", "max", "min", "sum")) {
+        throw roundedIn(call.name());
+      } else if (function.is("?") && isRounded(function.parts().getFirst())) {
+        throw roundedIn(function.parts().getFirst().source() + " ?");
       }
     }
+  }
+
+  /** The rule misleading-expression reports a condition whose operands are in braces or quotes. */
+  private static boolean isRounded(Expr condition) {
+    return hasNoBraces(condition)
+        && condition
+            .all(Expr.Operation.class)
+            .anyMatch(it -> it.comparesNumbers() && !it.source().endsWith("'"));
+  }
+
+  private static boolean hasNoBraces(Expr partOfTernary) {
+    return Expr.of(partOfTernary.source()) instanceof Expr.Text;
+  }
+
+  private static IllegalArgumentException roundedIn(String function) {
+    return new IllegalArgumentException(
+        "`%s` would treat 100.75 as 100. Calculate in SQL, and compare in a `choice`"
+            .formatted(function));
   }
 
   @Override
@@ -89,10 +94,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
             .map(it -> it.parts().getFirst())
             .filter(it -> it instanceof Expr.Read read && read.isField())
             .map(it ->
-                super.createExpression(
-                    Expr.of(it.source()) instanceof Expr.Text
-                        ? "${" + it.source() + "}"
-                        : it.source()))
+                super.createExpression(hasNoBraces(it) ? "${" + it.source() + "}" : it.source()))
             .toList();
     return Texts.wrap(
         template,

@@ -38,7 +38,7 @@ public final class RulesPage {
                 note: On purpose, because each invoice has only one event
             ```
 
-            `check` also compares your totals and deployment files with the folders. Those findings have no name.
+            `check` also lists missing settings, runs your SQL against its tables, and compares the deployment files with the folders. Those findings have no name.
 
             | Rule | Finds | Can be waived |
             | --- | --- | --- |
