@@ -38,15 +38,49 @@ final class PartialHistory implements Rule.Waivable {
       Pattern.compile(
           "(?s)(?i:FORMAT_(DATE|TIME)\\w*)\\s*\\(\\s*(['\"])((?!%[cdDeFjsx]).)*?\\2\\s*,");
 
+  /** The tokens that each part of an event is computed from, and those that a condition tests. */
+  private record Roles(
+      Set<Token> key,
+      Set<String> keyColumns,
+      Set<Token> payload,
+      Set<Token> watermark,
+      Set<Token> tested) {
+
+    Roles(QueryModel query) {
+      this(
+          tokens(query.key()),
+          Use.columns(query.key()),
+          tokens(query.select().trace("PAYLOAD")),
+          tokens(query.select().trace("WATERMARK")),
+          tokens(query.conditions().stream().flatMap(it -> it.uses().stream()).toList()));
+    }
+
+    private static Set<Token> tokens(List<Use> uses) {
+      return uses.stream().map(Use::token).collect(Collectors.toSet());
+    }
+
+    boolean isEmitted(Token call) {
+      return key.contains(call) || payload.contains(call);
+    }
+
+    /** The time of any row that has been read is a valid watermark. */
+    boolean isOnlyWatermark(Token call) {
+      return call.is("MIN|MAX")
+          && watermark.contains(call)
+          && !isEmitted(call)
+          && !tested.contains(call);
+    }
+  }
+
   @Override
   public void query(QueryModel query, Report report) {
     SinceFilters sinceFilters = new SinceFilters();
-    List<Use> payload = query.select().trace("PAYLOAD");
+    Roles roles = new Roles(query);
     for (Select select : query.select().all()) {
       List<Use> calls =
           calls(select).stream()
-              .filter(call -> !picksNewest(call, query.key(), payload))
-              .filter(call -> !isOnlyWatermark(call, query, payload))
+              .filter(call -> !picksNewest(call, roles))
+              .filter(call -> !roles.isOnlyWatermark(call.token()))
               .toList();
       for (Map.Entry<String, Condition> filter : sinceFilters.of(select).entries()) {
         List<Use> partial = partial(calls, filter.getKey(), filter.getValue(), query.sql());
@@ -57,7 +91,7 @@ final class PartialHistory implements Rule.Waivable {
       }
       // In HAVING, such a call only finds the groups that have changed.
       calls.stream()
-          .filter(call -> call.isIn(payload) || call.isIn(query.key()))
+          .filter(call -> roles.isEmitted(call.token()))
           .filter(call -> has(select.trace(call.token().inside()), SINCE))
           .limit(1)
           .forEach(call -> report(call, call.token(), query, report));
@@ -83,33 +117,23 @@ final class PartialHistory implements Rule.Waivable {
         .toList();
   }
 
-  /** The time of any row that has been read is a valid watermark. */
-  private static boolean isOnlyWatermark(Use call, QueryModel query, List<Use> payload) {
-    return call.token().is("MIN|MAX")
-        && call.isIn(query.select().trace("WATERMARK"))
-        && !call.isIn(query.key())
-        && !call.isIn(payload)
-        && query.conditions().stream().noneMatch(it -> call.isIn(it.uses()));
-  }
-
   /** The newest row of a group passes the filter, so it is found without the older ones. */
-  private static boolean picksNewest(Use call, List<Use> key, List<Use> payload) {
+  private static boolean picksNewest(Use call, Roles roles) {
     Token function = call.token();
     if (call.window() == null || function.is("MAX")) {
       return function.is("ANY_VALUE|MAX_BY")
           ? function.inside().stream().noneMatch(it -> it.is("MIN"))
           : function.is("MAX")
-              ? call.isIn(key)
+              ? roles.key.contains(function)
               : function.inside().stream().filter(it -> it.is("DESC|LIMIT")).count() > 1;
     }
     Set<String> partition = Use.columns(groupKeys(call).stream().flatMap(List::stream).toList());
     boolean isDescending = call.window().stream().anyMatch(it -> it.is("DESC"));
     return function.is("ROW_NUMBER|RANK|DENSE_RANK")
-        && !call.isIn(key)
-        && !call.isIn(payload)
+        && !roles.isEmitted(function)
         && !partition.isEmpty()
-        && Use.columns(key).containsAll(partition)
-        && (isDescending || partition.equals(Use.columns(key)));
+        && roles.keyColumns.containsAll(partition)
+        && (isDescending || partition.equals(roles.keyColumns));
   }
 
   /**

@@ -49,10 +49,6 @@ public final class Select {
               .toList();
     }
 
-    public boolean isIn(List<Use> uses) {
-      return uses.stream().anyMatch(other -> other.token.equals(token));
-    }
-
     public static boolean shareColumn(List<Use> some, List<Use> others) {
       return !Collections.disjoint(columns(some), columns(others));
     }
