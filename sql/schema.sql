@@ -8,6 +8,8 @@ CREATE TABLE produce_allowance (
   topic_name text COLLATE "C" NOT NULL,
   source text COLLATE "C" NOT NULL,
   events bigint NOT NULL,
+  -- What their amounts may add up to, despite twinbox.produce.max-amount.
+  amount numeric,
   CONSTRAINT produce_allowance_pkey PRIMARY KEY (topic_name, source)
 );
 
@@ -79,6 +81,9 @@ CREATE TABLE produce_run (
   rows_rejected bigint NOT NULL DEFAULT 0,
   rows_changed bigint NOT NULL DEFAULT 0,
   error text,
+  -- For a backfill with twinbox.produce.max-amount: the sum of the absolute amounts of the new events that the run has
+  -- found.
+  amount numeric,
   CONSTRAINT produce_run_pkey PRIMARY KEY (run_id)
 );
 CREATE INDEX produce_run_by_start ON produce_run (topic_name, source, started_at);
@@ -146,6 +151,8 @@ CREATE TABLE pubsub_outbox_done (
   discard_reason text,
   -- True if the event was cancelled, discarded or erased while it was still scheduled.
   was_scheduled boolean,
+  -- See outbox_attributes_hash. NULL if the event was cancelled or erased, or if 0.12.0 or earlier has stored the row.
+  attributes_hash bigint,
   CONSTRAINT pubsub_outbox_done_pkey PRIMARY KEY (id),
   CONSTRAINT pubsub_outbox_done_one_outcome CHECK ((message_id IS NULL) <> (discard_reason IS NULL))
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
@@ -251,6 +258,17 @@ CREATE TABLE reconcile_result (
   may_be_open boolean NOT NULL DEFAULT true,
   -- The oldest unread row that the nightly run of a query with a schedule has found, or infinity if there was none.
   unread_since timestamptz,
+  -- What the totals have covered, which is more than since and until if they do not filter by them. NULL if 0.12.0 or
+  -- earlier has recorded the result.
+  period jsonb,
+  -- How many amounts differ. A group has one for each column.
+  differing_amounts bigint,
+  -- The first amounts of the groups that were left out. They have the form of examples, and are removed with them.
+  left_out jsonb NOT NULL DEFAULT '[]'::jsonb,
+  -- Set if a group was left out for the third night in a row. It is the time of the first night.
+  stuck_since timestamptz,
+  -- True for a run by hand, where there are nightly or requested runs. It can raise an alarm, but ends none.
+  is_advisory boolean NOT NULL DEFAULT false,
   CONSTRAINT reconcile_result_pkey PRIMARY KEY (id),
   CONSTRAINT reconcile_result_known CHECK (result = ANY (ARRAY['balanced'::text, 'different'::text, 'not final'::text, 'nothing compared'::text, 'failed'::text]))
 );
@@ -258,6 +276,15 @@ CREATE INDEX reconcile_result_balanced ON reconcile_result (consumer, name, chec
 CREATE INDEX reconcile_result_by_time ON reconcile_result (consumer, name, checked_at);
 CREATE INDEX reconcile_result_confirmed ON reconcile_result (consumer, name, checked_at) WHERE scheduled AND (result = 'balanced'::text OR is_excused OR accepted_at IS NOT NULL);
 CREATE INDEX reconcile_result_open ON reconcile_result (consumer, name) WHERE may_be_open;
+
+-- The groups of a pair of totals that no nightly run has found equal since the given time.
+CREATE TABLE reconcile_unequal (
+  consumer text COLLATE "C" NOT NULL,
+  name text COLLATE "C" NOT NULL,
+  group_hash bigint NOT NULL,
+  since timestamptz NOT NULL DEFAULT now(),
+  CONSTRAINT reconcile_unequal_pkey PRIMARY KEY (consumer, name, group_hash)
+);
 
 -- One row per message that took effect, written in the transaction of the effect. Deleting a row lets its message take
 -- effect again.
@@ -806,7 +833,7 @@ SELECT id, consumer, name, checked_at, since, first_lost_at
 FROM reconcile_result AS d
 WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 'failed' AND findings IS NOT NULL)
   AND NOT EXISTS (SELECT FROM reconcile_result
-                  WHERE consumer = d.consumer AND name = d.name AND checked_at > d.checked_at
+                  WHERE consumer = d.consumer AND name = d.name AND checked_at > d.checked_at AND NOT is_advisory
                     AND (result = 'balanced' OR result = d.result AND accepted_at IS NOT NULL
                          -- If the totals are empty despite events, only a nightly run counts, because it raises an alarm of its own.
                          OR CASE name WHEN '' THEN is_excused ELSE result = 'nothing compared' AND (is_excused OR scheduled AND NOT is_excused) END)
@@ -1169,15 +1196,20 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the attributes to publish, which leaves out those whose value is null.
 --   Defined in V5, V10.
 
+-- outbox_attributes_hash(attributes jsonb) RETURNS bigint
+--   Returns a hash of the attributes that belong to an event's content. Those of traces and of Twinbox may differ when it is
+--   emitted again.
+--   Defined in V73.
+
 -- outbox_cancel(topic text, event_key text, source text DEFAULT 'service'::text) RETURNS boolean
 --   Cancels a scheduled event as part of the caller's transaction. Returns true if the event is cancelled, now or earlier.
 --   For an unknown event key, it returns false, and does not prevent a later event with that key.
 --   Defined in V54.
 
--- outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea) RETURNS void
---   Warns, and adds a row to produce_changed, if an existing event is emitted again with a different payload. The new
---   payload is not published.
---   Defined in V47, V54, V55, V56.
+-- outbox_compare_content(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, its_attributes jsonb) RETURNS void
+--   Warns, and adds a row to produce_changed, if an existing event is emitted again with another payload or other
+--   attributes. Neither is published.
+--   Defined in V73.
 
 -- outbox_count_unpublished(topic text) RETURNS bigint
 --   Counts the events of a topic that are scheduled, waiting to be published, or dead.
@@ -1185,7 +1217,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- outbox_discard(ids uuid[], reason text) RETURNS bigint
 --   Discards unpublished events, including dead and scheduled ones. Emitting a discarded event again does not publish it.
---   Defined in V4, V5, V47.
+--   Defined in V4, V5, V47, V73.
 
 -- outbox_doubt(since timestamptz) RETURNS jsonb
 --   Builds the attribute outbox_doubt, which marks an event as a possible duplicate. Its value is the earliest time at which
@@ -1238,7 +1270,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_move_due(topic text) RETURNS boolean
 --   Moves a batch of a topic's due scheduled events into the outbox, and returns whether there may be more. Skips an event
 --   that another transaction has locked, and the later events of its ordering key.
---   Defined in V47, V54.
+--   Defined in V47, V54, V73.
 
 -- outbox_new_id() RETURNS uuid
 --   Generates a UUIDv7 as the id of an event without an event key. Ids that grow with time keep index inserts fast.
@@ -1264,7 +1296,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_put(topic text, payload text, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 --   Emits an event with a text payload, which is published as UTF-8.
 -- outbox_put(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
---   Defined in V1, V5, V10, V17, V47, V54, V69.
+--   Defined in V1, V5, V10, V17, V47, V54, V69, V73.
 
 -- outbox_refusal(topic text, payload bytea, attributes jsonb, ordering_key text) RETURNS text
 --   Returns why Pub/Sub would reject an event, or NULL if the event is valid. The limits are those of
@@ -1276,10 +1308,10 @@ WHERE seen_at > now() - interval '30 seconds';
 --   future.
 --   Defined in V4, V5, V23.
 
--- outbox_report_reuse(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean) RETURNS void
+-- outbox_report_reuse(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, its_attributes jsonb, due_at timestamptz, is_later boolean, is_in_doubt boolean) RETURNS void
 --   Warns that a new event is ignored because its event key has already been used. Exact duplicates from a retry or a
 --   database restore are expected, and cause no warning.
---   Defined in V54, V56, V66.
+--   Defined in V54, V56, V66, V73.
 
 -- outbox_republish(ids uuid[], reason text) RETURNS bigint
 --   Republishes events that were already published or discarded, under the same id. Skips cancelled events, and those whose
@@ -1311,7 +1343,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
---   Defined in V47, V48, V49, V54, V56, V66, V69.
+--   Defined in V47, V48, V49, V54, V56, V66, V69, V73.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
 --   Returns the attribute outbox_doubt ("possible duplicate") if a scheduled event may already have been emitted before a
@@ -1327,10 +1359,13 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Marks changed rows as accepted by an operator, so that they are no longer reported. Their new payloads are not emitted.
 --   Defined in V33.
 
+-- produce_allow(its_topic text, its_source text, its_events bigint, its_amount numeric, reason text) RETURNS bigint
+--   Lets the next run of a source exceed twinbox.produce.max-events up to the given number, and twinbox.produce.max-amount
+--   up to the given amount. Each reason allows one run, so that a repeated command lets no rows through that nobody has
+--   seen.
 -- produce_allow(its_topic text, its_source text, its_events bigint, reason text) RETURNS bigint
---   Lets the next run of a source emit the given number of new events, even if that exceeds twinbox.produce.max-events. Each
---   reason allows one run, so that a repeated command lets no rows through that nobody has seen.
---   Defined in V47, V67.
+--   Allows a number of events, and no amount.
+--   Defined in V47, V67, V73.
 
 -- produce_billed_today(topic text, source text) RETURNS bigint
 --   Returns how many bytes BigQuery may have billed for the runs of a source since midnight UTC.
@@ -1342,7 +1377,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- produce_changed_summary() RETURNS TABLE(topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
 --   Summarises the source rows that changed after their event was emitted, except for changes that an operator has accepted.
---   Defined in V33, V54, V55, V56, V66.
+--   Defined in V33, V54, V55, V56, V66, V73.
 
 -- produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[], ordering_keys text[], topic_names text[], watermarks timestamptz[]) RETURNS TABLE(line bigint, event_key text, payload bytea, attributes text, ordering_key text, watermark timestamptz, topic_name text, source text, refusal text, id uuid, payload_hash bytea)
 --   Validates a page of BigQuery rows, passed as one array for each column. Returns each row with its event id and, if it is
@@ -1352,6 +1387,11 @@ WHERE seen_at > now() - interval '30 seconds';
 -- produce_clear_rejects(topic text, source text, reason text) RETURNS bigint
 --   Deletes the rejected rows of a source, and records their keys in the audit trail.
 --   Defined in V4, V67.
+
+-- produce_content_hash(payload_hash bytea, attributes_hash bigint, known_attributes bigint) RETURNS bytea
+--   Returns the hash of a row's payload, extended if its attributes are not those of its event. A row has changed if this is
+--   not the event's hash.
+--   Defined in V73.
 
 -- produce_first_unread(its_topic text, its_source text) RETURNS text
 --   Returns the timestamp at which a source's unread rows begin, as a value for the setting twinbox.produce.from.
@@ -1365,6 +1405,10 @@ WHERE seen_at > now() - interval '30 seconds';
 -- produce_known(event uuid) RETURNS TABLE(known_hash bytea)
 --   Returns the hash of the payload with which an event was first emitted, or NULL for a new event.
 --   Defined in V47.
+
+-- produce_known_attributes(event uuid) RETURNS bigint
+--   Returns the hash of the attributes with which an event was first emitted or scheduled, or NULL if they are unknown.
+--   Defined in V73.
 
 -- produce_recall_names(its_topic text, its_source text, query_hash text) RETURNS void
 --   Copies the topic and source names of earlier runs into twinbox_name, so that a rename can be detected. The watermarks do
@@ -1428,8 +1472,12 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V40.
 
 -- reconcile_describe(amounts jsonb) RETURNS text
---   Formats a JSON array of compared amounts from the table reconcile_result as one line, showing at most five.
---   Defined in V33, V40.
+--   Formats a JSON array of compared amounts from the table reconcile_result as one line.
+--   Defined in V33, V40, V73.
+
+-- reconcile_describe_first(amounts jsonb) RETURNS text
+--   Formats the first five of a result's differences as one line, and says if there are more.
+--   Defined in V73.
 
 -- reconcile_expect(its_consumer text, names text[], nightly boolean) RETURNS void
 --   Records the names of the totals that `reconcile` compares for a consumer, and whether it does so every night. A name may
@@ -1461,13 +1509,22 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Adds a row to reconcile_result. The row counts as accepted if an operator has accepted the same findings before. Totals
 --   whose hash is not that of the deployed ones can only report a new difference. Any other result of theirs is stored as
 --   not final, so that it ends no alarm.
---   Defined in V32, V40, V57, V62, V65.
+--   Defined in V32, V40, V57, V62, V65, V73.
+
+-- reconcile_remember(r reconcile_result, hashes bigint[]) RETURNS void
+--   Remembers which groups a comparison has not found equal, so that a later one notices a group that stays left out.
+--   Defined in V73.
+
+-- reconcile_report(its_id bigint) RETURNS json
+--   Returns a row of reconcile_result as the data of its report. Amounts are strings, because many JSON parsers would round
+--   a number.
+--   Defined in V73.
 
 -- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
 --   Returns the state of each comparison of totals that `reconcile` makes, such as 'different' or 'overdue'. "verdict" is
 --   the id of the newest result that is unresolved. If there is none, it is the id of the newest result whose totals
 --   matched.
---   Defined in V33, V40, V57.
+--   Defined in V33, V40, V57, V73.
 
 -- reconcile_unapplied(its_topic text, its_consumer text, key_parts text) RETURNS TABLE(created_at timestamptz, stuck boolean)
 --   Returns the events that a consumer has not applied yet. "stuck" is true if an event has failed three times or is no

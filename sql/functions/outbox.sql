@@ -26,6 +26,17 @@ IMMUTABLE
 PARALLEL SAFE
 RETURN coalesce(nullif(jsonb_strip_nulls(attributes), 'null'), '{}');
 
+-- ==== outbox_attributes_hash
+-- Returns a hash of the attributes that belong to an event's content. Those of traces and of Twinbox may differ when it is emitted again.
+
+CREATE OR REPLACE FUNCTION outbox_attributes_hash(attributes jsonb)
+RETURNS bigint
+LANGUAGE sql
+IMMUTABLE
+PARALLEL SAFE
+RETURN CASE WHEN jsonb_typeof(attributes) = 'object' THEN jsonb_hash_extended(
+  jsonb_strip_nulls(attributes) - ARRAY['traceparent', 'tracestate', 'baggage', 'outbox_doubt', 'outbox_doubt_ends', 'outbox_created_at'], 0) ELSE 0 END;
+
 -- ==== outbox_cancel
 -- Cancels a scheduled event as part of the caller's transaction. Returns true if the event is cancelled, now or earlier.
 -- For an unknown event key, it returns false, and does not prevent a later event with that key.
@@ -64,27 +75,28 @@ BEGIN
 END
 $$;
 
--- ==== outbox_compare_payload
--- Warns, and adds a row to produce_changed, if an existing event is emitted again with a different payload. The new payload is not published.
+-- ==== outbox_compare_content
+-- Warns, and adds a row to produce_changed, if an existing event is emitted again with another payload or other attributes. Neither is published.
 
-CREATE OR REPLACE FUNCTION outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea)
+CREATE OR REPLACE FUNCTION outbox_compare_content(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, its_attributes jsonb)
 RETURNS void
 LANGUAGE plpgsql
 AS $$
 BEGIN
   INSERT INTO produce_changed AS changed (id, topic_name, source, event_key, known_hash, payload_hash)
-  SELECT event_id, topic, its_source, its_key, known.hash, substr(sha256(its_payload), 1, 16)
+  SELECT event_id, topic, its_source, its_key, known.hash, content
   FROM (SELECT payload_hash AS hash FROM pubsub_outbox WHERE id = event_id
         UNION ALL
         SELECT payload_hash FROM pubsub_outbox_done WHERE id = event_id
         UNION ALL
         SELECT substr(sha256(payload), 1, 16) FROM pubsub_outbox_scheduled WHERE id = event_id
-        LIMIT 1) AS known
-  WHERE known.hash <> substr(sha256(its_payload), 1, 16)
+        LIMIT 1) AS known,
+       produce_content_hash(substr(sha256(its_payload), 1, 16), outbox_attributes_hash(its_attributes), produce_known_attributes(event_id)) AS content
+  WHERE known.hash <> content
   ON CONFLICT ON CONSTRAINT produce_changed_pkey
   DO UPDATE SET payload_hash = excluded.payload_hash, refused_due_at = NULL, last_seen_at = now(), times_seen = changed.times_seen + 1;
   IF FOUND THEN
-    RAISE WARNING 'Event % already exists with another payload. The new payload is not emitted.', event_id
+    RAISE WARNING 'Event % already exists with another payload or other attributes. The new ones are not emitted.', event_id
       USING HINT = 'An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. produce_changed lists this event.';
   END IF;
 END
@@ -120,11 +132,11 @@ BEGIN
     USING pubsub_outbox AS o
     WHERE o.id = ANY (ids)
       AND q.seq = o.seq
-    RETURNING o.id, o.topic_name, o.source, o.payload_hash
+    RETURNING o.id, o.topic_name, o.source, o.payload_hash, o.attributes
   ),
   done AS (
-    INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason)
-    SELECT id, topic_name, source, payload_hash, outbox_discard.reason
+    INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, attributes_hash, discard_reason)
+    SELECT id, topic_name, source, payload_hash, outbox_attributes_hash(attributes), outbox_discard.reason
     FROM changed
     -- If the event has already been published once, keep that record instead of marking it as discarded.
     ON CONFLICT DO NOTHING
@@ -368,7 +380,7 @@ BEGIN
       WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event.id)
       ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING;
       IF NOT FOUND THEN
-        PERFORM outbox_report_reuse(event.id, topic, event.source, event.event_key, event.payload, event.due_at,
+        PERFORM outbox_report_reuse(event.id, topic, event.source, event.event_key, event.payload, event.attributes, event.due_at,
                                     is_later => event.due_at > event.scheduled_at AND event.scheduled_at > coalesce(created_at, done_at),
                                     is_in_doubt => (doubt || event.attributes) ->> 'outbox_doubt' IS NOT NULL)
         FROM pubsub_outbox_status, outbox_scheduled_doubt(event.scheduled_at, event.due_at)
@@ -482,7 +494,8 @@ BEGIN
     RETURN event_id;
   END IF;
 
-  PERFORM outbox_report_reuse(event_id, topic, source, event_key, payload, now(), is_later => false, is_in_doubt => current_setting('twinbox.doubt', true) <> '');
+  PERFORM outbox_report_reuse(event_id, topic, source, event_key, payload, attributes, now(),
+                              is_later => false, is_in_doubt => current_setting('twinbox.doubt', true) <> '');
   RETURN event_id;
 END
 $$;
@@ -601,7 +614,7 @@ $$;
 -- and cause no warning.
 
 CREATE OR REPLACE FUNCTION outbox_report_reuse(
-  event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean)
+  event_id uuid, topic text, its_source text, its_key text, its_payload bytea, its_attributes jsonb, due_at timestamptz, is_later boolean, is_in_doubt boolean)
 RETURNS void
 LANGUAGE plpgsql
 AS $$
@@ -617,7 +630,7 @@ BEGIN
     RAISE WARNING 'Event % has already been scheduled, cancelled or emitted, so using its event_key again has no effect.', event_id
       USING HINT = 'To move an event, call outbox_cancel, and then use a new event_key, for example with a revision number. If the first was emitted, the new one is booked and charged in addition. produce_changed lists this event.';
   ELSE
-    PERFORM outbox_compare_payload(event_id, topic, its_source, its_key, its_payload);
+    PERFORM outbox_compare_content(event_id, topic, its_source, its_key, its_payload, its_attributes);
   END IF;
 END
 $$;
@@ -691,6 +704,7 @@ DECLARE
   refusal  CONSTANT text := CASE
     WHEN coalesce(btrim(event_key), '') = '' THEN 'A scheduled event needs an event_key, such as ''INV-7/reminder-1''.'
     WHEN isfinite(due_at) IS NOT TRUE THEN 'A scheduled event needs a time, such as due_at => now() + interval ''3 days''.'
+    WHEN due_at < '2000-01-01Z' THEN 'due_at is before the year 2000. Is it a field that is not set? Convert Unix seconds with to_timestamp(seconds).'
     WHEN due_at > now() + interval '100 years' THEN 'due_at is more than 100 years away. Were milliseconds taken for seconds?'
     WHEN event_id IS NULL OR btrim(source) = '' THEN 'The topic and the source must not be NULL or blank.'
     WHEN outbox_key_refusal(source, event_key) IS NOT NULL AND outbox_origin(outbox_event_id(topic, source, event_key)) IS NULL
@@ -701,9 +715,6 @@ DECLARE
 BEGIN
   IF refusal IS NOT NULL THEN
     RAISE EXCEPTION '%', refusal USING ERRCODE = 'check_violation';
-  ELSIF due_at < '2000-01-01Z' THEN
-    RAISE WARNING 'Event % is due at once, because its due_at is %.', event_id, due_at
-      USING HINT = 'Check whether the time comes from a field that is not set. Convert Unix seconds with to_timestamp(seconds).';
   END IF;
   INSERT INTO pubsub_outbox_scheduled (id, topic_name, source, event_key, payload, attributes, ordering_key, due_at)
   SELECT event_id, topic, source, event_key, payload, outbox_attributes(attributes) || doubt, ordering_key, due_at
@@ -719,7 +730,7 @@ BEGIN
   END IF;
 
   first_due_at := (SELECT first.due_at FROM pubsub_outbox_scheduled AS first WHERE id = event_id);
-  PERFORM outbox_report_reuse(event_id, topic, source, event_key, payload, due_at,
+  PERFORM outbox_report_reuse(event_id, topic, source, event_key, payload, attributes, due_at,
                               is_later => coalesce(abs(extract(EPOCH FROM due_at - first_due_at)) > 86400, due_at > clock_timestamp()),
                               is_in_doubt => doubt <> '{}');
   RETURN event_id;

@@ -26,38 +26,53 @@ AS $$
 $$;
 
 -- ==== produce_allow
--- Lets the next run of a source emit the given number of new events, even if that exceeds twinbox.produce.max-events. Each reason allows one
--- run, so that a repeated command lets no rows through that nobody has seen.
+-- Lets the next run of a source exceed twinbox.produce.max-events up to the given number, and twinbox.produce.max-amount up to the given amount.
+-- Each reason allows one run, so that a repeated command lets no rows through that nobody has seen.
 
-CREATE OR REPLACE FUNCTION produce_allow(its_topic text, its_source text, its_events bigint, reason text)
+CREATE OR REPLACE FUNCTION produce_allow(its_topic text, its_source text, its_events bigint, its_amount numeric, reason text)
 RETURNS bigint
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
 DECLARE
+  allowed CONSTANT text := concat_ws(' and ', its_events || ' events', 'the amount ' || its_amount);
   earlier twinbox_audit;
 BEGIN
   IF '' IN (its_topic, its_source) THEN
     RAISE EXCEPTION 'No topic with a query is selected. Add --topic=NAME, or run this in the topic''s folder.' USING ERRCODE = 'invalid_parameter_value';
-  ELSIF its_events < 0 THEN
-    RAISE EXCEPTION 'The number of events must not be negative.' USING ERRCODE = 'invalid_parameter_value';
+  ELSIF allowed = '' THEN
+    RAISE EXCEPTION 'Add --events, --amount or both.' USING ERRCODE = 'invalid_parameter_value';
+  ELSIF its_events < 0 OR its_amount < 0 OR its_amount >= 'Infinity' THEN
+    RAISE EXCEPTION 'The number of events must not be negative, and the amount must be a number from 0 on.' USING ERRCODE = 'invalid_parameter_value';
   END IF;
   SELECT * INTO earlier
   FROM twinbox_audit AS a
-  WHERE action = 'produce_allow' AND a.reason = btrim(produce_allow.reason) AND its_events > 0
-    AND substring(ids[1] FROM '^[1-9][0-9]* events of (.*)') = format('%s from %s', its_topic, its_source)
+  WHERE action = 'produce_allow' AND a.reason = btrim(produce_allow.reason) AND greatest(its_events, its_amount) > 0
+    AND split_part(ids[1], ' of ', 1) ~ '[1-9]' AND substring(ids[1] FROM ' of (.*)') = format('%s from %s', its_topic, its_source)
   ORDER BY id;
   IF FOUND THEN
     RAISE WARNING 'Skipped, because repair % (produce-allow, by % at %) has already allowed % for this reason. To decide a second time, give another --reason.',
       earlier.id, earlier.who, date_trunc('second', earlier.at), earlier.ids[1];
     RETURN 0;
   END IF;
-  INSERT INTO produce_allowance VALUES (its_topic, its_source, its_events)
-  ON CONFLICT ON CONSTRAINT produce_allowance_pkey DO UPDATE SET events = excluded.events;
-  PERFORM twinbox_audit_add('produce_allow', reason, ARRAY[format('%s events of %s from %s', its_events, its_topic, its_source)]);
+  INSERT INTO produce_allowance VALUES (its_topic, its_source, coalesce(its_events, 0), its_amount)
+  ON CONFLICT ON CONSTRAINT produce_allowance_pkey DO UPDATE SET events = excluded.events, amount = excluded.amount;
+  PERFORM twinbox_audit_add('produce_allow', reason, ARRAY[format('%s of %s from %s', allowed, its_topic, its_source)]);
   RETURN its_events;
 END
+$$;
+
+-- ==== produce_allow
+-- Allows a number of events, and no amount.
+
+CREATE OR REPLACE FUNCTION produce_allow(its_topic text, its_source text, its_events bigint, reason text)
+RETURNS bigint
+LANGUAGE sql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  SELECT produce_allow(its_topic, its_source, its_events, NULL, reason)
 $$;
 
 -- ==== produce_billed_today
@@ -109,7 +124,7 @@ AS $$
     SELECT * FROM produce_changed WHERE accepted_hash IS DISTINCT FROM payload_hash
   )
   SELECT topic_name, source, count(*), max(last_seen_at),
-         format('Not emitted, because the event_key already exists with another payload%s: %s%s. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then run accept-changed.',
+         format('Not emitted, because the event_key already exists with another payload or other attributes%s: %s%s. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then run accept-changed.',
                 CASE WHEN count(refused_due_at) > 0 THEN ', or was scheduled again for another time, or after its event had been cancelled or emitted' END,
                 array_to_string(ARRAY(SELECT left(event_key, 100) FROM open WHERE topic_name = o.topic_name AND source = o.source
                                       ORDER BY last_seen_at DESC, event_key LIMIT 5), ', '),
@@ -178,6 +193,16 @@ AS $$
   FROM cleared
 $$;
 
+-- ==== produce_content_hash
+-- Returns the hash of a row's payload, extended if its attributes are not those of its event. A row has changed if this is not the event's hash.
+
+CREATE OR REPLACE FUNCTION produce_content_hash(payload_hash bytea, attributes_hash bigint, known_attributes bigint)
+RETURNS bytea
+LANGUAGE sql
+IMMUTABLE
+PARALLEL SAFE
+RETURN CASE WHEN attributes_hash <> known_attributes THEN payload_hash || int8send(attributes_hash) ELSE payload_hash END;
+
 -- ==== produce_first_unread
 -- Returns the timestamp at which a source's unread rows begin, as a value for the setting twinbox.produce.from.
 
@@ -226,6 +251,23 @@ LANGUAGE sql
 STABLE
 AS $$
   SELECT coalesce((SELECT payload_hash FROM pubsub_outbox WHERE id = event), (SELECT payload_hash FROM pubsub_outbox_done WHERE id = event))
+$$;
+
+-- ==== produce_known_attributes
+-- Returns the hash of the attributes with which an event was first emitted or scheduled, or NULL if they are unknown.
+
+CREATE OR REPLACE FUNCTION produce_known_attributes(event uuid)
+RETURNS bigint
+LANGUAGE plpgsql
+STABLE
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+BEGIN
+  RETURN coalesce((SELECT attributes_hash FROM pubsub_outbox_done WHERE id = event),
+                  (SELECT outbox_attributes_hash(attributes) FROM pubsub_outbox WHERE id = event),
+                  (SELECT outbox_attributes_hash(attributes) FROM pubsub_outbox_scheduled WHERE id = event));
+END
 $$;
 
 -- ==== produce_recall_names

@@ -39,22 +39,30 @@ AS $$
 $$;
 
 -- ==== reconcile_describe
--- Formats a JSON array of compared amounts from the table reconcile_result as one line, showing at most five.
+-- Formats a JSON array of compared amounts from the table reconcile_result as one line.
 
 CREATE OR REPLACE FUNCTION reconcile_describe(amounts jsonb)
 RETURNS text
 LANGUAGE sql
 IMMUTABLE
 AS $$
-  SELECT string_agg(
-    CASE WHEN n > 5 THEN '...' ELSE concat_ws(' ',
-      (SELECT string_agg(coalesce(value, 'NULL'), ' ') FROM jsonb_each_text(nullif(a -> 'group', 'null'))), a ->> 'column',
-      CASE WHEN CAST(expected AS numeric) = CAST(a ->> 'postgres' AS numeric) THEN a ->> 'postgres'
-           ELSE format('%s %s, %s in PostgreSQL', coalesce(expected, 'none'), CASE WHEN a -> 'expected' IS NULL THEN 'in BigQuery' ELSE 'expected' END,
-                       coalesce(a ->> 'postgres', 'none')) END)
-    END, '; ' ORDER BY n)
+  SELECT string_agg(concat_ws(' ',
+           (SELECT string_agg(coalesce(value, 'NULL'), ' ') FROM jsonb_each_text(nullif(a -> 'group', 'null'))), a ->> 'column',
+           CASE WHEN CAST(expected AS numeric) = CAST(a ->> 'postgres' AS numeric) THEN a ->> 'postgres'
+                ELSE format('%s %s, %s in PostgreSQL', coalesce(expected, 'none'), CASE WHEN a -> 'expected' IS NULL THEN 'in BigQuery' ELSE 'expected' END,
+                            coalesce(a ->> 'postgres', 'none')) END), '; ' ORDER BY n)
   FROM jsonb_array_elements(amounts) WITH ORDINALITY AS amount (a, n), coalesce(a ->> 'bigquery', a ->> 'expected') AS expected
-  WHERE n <= 6
+$$;
+
+-- ==== reconcile_describe_first
+-- Formats the first five of a result's differences as one line, and says if there are more.
+
+CREATE OR REPLACE FUNCTION reconcile_describe_first(amounts jsonb)
+RETURNS text
+LANGUAGE sql
+IMMUTABLE
+AS $$
+  SELECT reconcile_describe(jsonb_path_query_array(amounts, '$[0 to 4]')) || CASE WHEN jsonb_array_length(amounts) > 5 THEN '; and more' ELSE '' END
 $$;
 
 -- ==== reconcile_expect
@@ -177,25 +185,98 @@ $$;
 
 CREATE OR REPLACE FUNCTION reconcile_record(comparison jsonb)
 RETURNS void
-LANGUAGE sql
+LANGUAGE plpgsql
 SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
+DECLARE
+  r reconcile_result := jsonb_populate_record(CAST(NULL AS reconcile_result), comparison);
+BEGIN
+  IF EXISTS (SELECT FROM reconcile_pair WHERE (consumer, name) = (r.consumer, r.name) AND hash <> comparison ->> 'hash') THEN
+    IF r.result <> 'different' OR reconcile_is_accepted(r.consumer, r.name, r.findings) THEN
+      r := jsonb_populate_record(r, '{"result": "not final", "scheduled": false, "is_excused": false, "findings": null}');
+      r.reason := 'The totals of this run were not the deployed ones. If they should be, deploy them, and run reconcile again.';
+    END IF;
+  ELSIF comparison ? 'unequal' THEN
+    PERFORM reconcile_remember(r, ARRAY(SELECT CAST(jsonb_array_elements(comparison -> 'unequal') AS bigint)));
+  END IF;
+  -- A run by hand may have read other rows than the deployment does, for example with an edited query or other settings.
+  r.is_advisory := NOT r.scheduled AND comparison -> 'is_deployed' IS DISTINCT FROM 'true' AND (
+    EXISTS (SELECT FROM reconcile_pair WHERE consumer = r.consumer AND scheduled_since IS NOT NULL)
+    OR EXISTS (SELECT FROM reconcile_result WHERE consumer = r.consumer AND scheduled AND checked_at > now() - interval '50 hours')
+    OR EXISTS (SELECT FROM twinbox_served WHERE job = 'reconcile' AND name = r.consumer));
+
   INSERT INTO reconcile_result
-    (topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, unsettled,
-     findings, first_lost_at, unread_since, is_excused, accepted_at)
-  SELECT topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, coalesce(unsettled, 0),
-         findings, first_lost_at, unread_since, is_excused, CASE WHEN reconcile_is_accepted(consumer, name, findings) THEN now() END
-  FROM jsonb_populate_record(CAST(NULL AS reconcile_result), comparison || coalesce((
-         SELECT jsonb_build_object('result', 'not final', 'scheduled', false, 'is_excused', false, 'findings', NULL,
-                                   'reason', 'The totals of this run were not the deployed ones. If they should be, deploy them, and run reconcile again.')
-         FROM jsonb_populate_record(CAST(NULL AS reconcile_result), comparison) AS r
-         JOIN reconcile_pair USING (consumer, name)
-         WHERE hash <> comparison ->> 'hash' AND (result <> 'different' OR reconcile_is_accepted(consumer, name, findings))), '{}'));
+    (topic_name, consumer, name, scheduled, since, until, period, result, reason, groups, differing, differing_amounts, totals, examples, bytes_billed,
+     origin, unsettled, left_out, stuck_since, findings, first_lost_at, unread_since, is_excused, is_advisory, accepted_at)
+  VALUES (r.topic_name, r.consumer, r.name, r.scheduled, r.since, r.until, r.period, r.result, r.reason, r.groups, r.differing, r.differing_amounts,
+          r.totals, r.examples, r.bytes_billed, r.origin, coalesce(r.unsettled, 0), coalesce(r.left_out, '[]'), r.stuck_since, r.findings,
+          r.first_lost_at, r.unread_since, r.is_excused, r.is_advisory, CASE WHEN reconcile_is_accepted(r.consumer, r.name, r.findings) THEN now() END);
 
   UPDATE reconcile_result
   SET may_be_open = false
-  WHERE may_be_open AND consumer = comparison ->> 'consumer' AND id NOT IN (SELECT id FROM reconcile_open);
+  WHERE may_be_open AND consumer = r.consumer AND id NOT IN (SELECT id FROM reconcile_open);
+END
+$$;
+
+-- ==== reconcile_remember
+-- Remembers which groups a comparison has not found equal, so that a later one notices a group that stays left out.
+
+CREATE OR REPLACE FUNCTION reconcile_remember(r reconcile_result, hashes bigint[])
+RETURNS void
+LANGUAGE sql
+AS $$
+  -- A run by hand may cover another time range, so only a nightly run forgets groups.
+  DELETE FROM reconcile_unequal
+  WHERE r.scheduled AND (consumer, name) = (r.consumer, r.name) AND NOT EXISTS (SELECT FROM unnest(hashes) AS hash WHERE hash = group_hash);
+
+  INSERT INTO reconcile_unequal (consumer, name, group_hash)
+  SELECT r.consumer, r.name, unnest(hashes)
+  ON CONFLICT DO NOTHING;
+
+  -- The nights that have left out such a group have confirmed nothing after all, which makes the comparison overdue.
+  UPDATE reconcile_result
+  SET is_excused = false
+  WHERE r.scheduled AND (consumer, name) = (r.consumer, r.name) AND checked_at >= r.stuck_since AND result = 'not final' AND is_excused;
+$$;
+
+-- ==== reconcile_report
+-- Returns a row of reconcile_result as the data of its report. Amounts are strings, because many JSON parsers would round a number.
+
+CREATE OR REPLACE FUNCTION reconcile_report(its_id bigint)
+RETURNS json
+LANGUAGE sql
+STABLE
+STRICT
+AS $$
+  WITH r AS (
+    SELECT * FROM reconcile_result WHERE id = its_id
+  ),
+  -- A result is accepted without an entry in the audit trail if an earlier one had the same findings.
+  acceptance AS (
+    SELECT a.id, a.who, a.at, a.reason, o.examples, r.accepted_at IS NOT NULL AND (o.id = r.id OR o.findings && r.findings) AS is_whole
+    FROM r
+    JOIN reconcile_result AS o USING (consumer, name)
+    JOIN twinbox_audit AS a ON a.at = o.accepted_at AND a.action = 'reconcile_accept'
+    WHERE r.result <> 'balanced' AND (o.since = r.since OR o.findings && r.findings)
+  ),
+  difference AS (
+    SELECT n, amount, (SELECT min(id) FROM acceptance WHERE is_whole OR examples @> jsonb_build_array(amount)) AS repair
+    FROM r, jsonb_array_elements(r.examples) WITH ORDINALITY AS listed (amount, n)
+  )
+  SELECT json_build_object(
+    'number', id, 'topic', topic_name, 'consumer', consumer, 'name', name, 'checked_at', checked_at, 'scheduled', scheduled, 'result', result,
+    'reason', reason, 'period', coalesce(period, jsonb_build_object('from', since, 'until', until)), 'groups', groups, 'totals', totals,
+    'differing_groups', differing, 'differing_amounts', differing_amounts,
+    'differences', ARRAY(SELECT amount || jsonb_build_object('accepted_in', repair) FROM difference ORDER BY n),
+    -- 0.12.0 and earlier have not counted the amounts, and have stored ten.
+    'differences_complete', differing = 0 OR coalesce(jsonb_array_length(examples) = differing_amounts, jsonb_array_length(examples) BETWEEN 1 AND 9),
+    'left_out_groups', CASE WHEN name <> '' THEN unsettled ELSE 0 END, 'left_out', left_out, 'accepted_at', accepted_at,
+    'acceptances', ARRAY(SELECT DISTINCT ON (a.id) json_build_object('repair', a.id, 'who', who, 'at', at, 'reason', a.reason)
+                         FROM acceptance AS a
+                         WHERE is_whole OR a.id IN (SELECT repair FROM difference)
+                         ORDER BY a.id))
+  FROM r
 $$;
 
 -- ==== reconcile_status
@@ -230,7 +311,8 @@ AS $$
   FROM (reconcile_pair FULL JOIN compared USING (consumer, name)) AS p
   LEFT JOIN LATERAL (SELECT * FROM reconcile_result WHERE consumer = p.consumer AND name = p.name ORDER BY checked_at DESC LIMIT 1) AS latest ON true
   -- A run by hand counts only if it has a verdict, because it may have failed for lack of a person's permissions or settings.
-  LEFT JOIN LATERAL (SELECT * FROM reconcile_result WHERE consumer = p.consumer AND name = p.name AND (scheduled OR result IN ('balanced', 'different') OR name = '')
+  LEFT JOIN LATERAL (SELECT * FROM reconcile_result
+                     WHERE consumer = p.consumer AND name = p.name AND NOT is_advisory AND (scheduled OR result IN ('balanced', 'different') OR name = '')
                      ORDER BY checked_at DESC LIMIT 1) AS counted ON true
   LEFT JOIN LATERAL (SELECT * FROM reconcile_result WHERE consumer = p.consumer AND name = p.name AND result = 'balanced'
                      ORDER BY checked_at DESC LIMIT 1) AS balanced ON true

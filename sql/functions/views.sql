@@ -227,7 +227,7 @@ SELECT id, consumer, name, checked_at, since, first_lost_at
 FROM reconcile_result AS d
 WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 'failed' AND findings IS NOT NULL)
   AND NOT EXISTS (SELECT FROM reconcile_result
-                  WHERE consumer = d.consumer AND name = d.name AND checked_at > d.checked_at
+                  WHERE consumer = d.consumer AND name = d.name AND checked_at > d.checked_at AND NOT is_advisory
                     AND (result = 'balanced' OR result = d.result AND accepted_at IS NOT NULL
                          -- If the totals are empty despite events, only a nightly run counts, because it raises an alarm of its own.
                          OR CASE name WHEN '' THEN is_excused ELSE result = 'nothing compared' AND (is_excused OR scheduled AND NOT is_excused) END)

@@ -1,5 +1,5 @@
--- Counts changed rows, which have the event key of an earlier event but a different payload. The operation changed-rows lists them.
--- @events     Events that were skipped in the last 24 hours, because their event key had already been emitted with a different payload
+-- Counts changed rows, which have the event key of an earlier event but other content. The operation changed-rows lists them.
+-- @events     Events that were skipped in the last 24 hours, because their event key had already been emitted with other content
 -- @open_rows  Changed rows that no operator has accepted yet with the repair accept-changed
 SELECT topic,
        count(*) FILTER (WHERE last_seen_at > now() - interval '1 day') AS events,

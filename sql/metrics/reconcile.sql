@@ -7,7 +7,7 @@ SELECT s.consumer, s.name AS pair,
        coalesce(verdict.differing, 0) AS differing_groups,
        CAST(s.state = 'failed' OR s.state IN ('different', 'overdue') AND (
          SELECT result = 'failed' FROM reconcile_result
-         WHERE consumer = s.consumer AND name = s.name AND (scheduled OR result IN ('balanced', 'different'))
+         WHERE consumer = s.consumer AND name = s.name AND NOT is_advisory AND (scheduled OR result IN ('balanced', 'different'))
          ORDER BY checked_at DESC LIMIT 1) IS TRUE AS int) AS failed,
        extract(EPOCH FROM s.balanced_at) AS balanced_timestamp_seconds,
        extract(EPOCH FROM now() - s.unconfirmed_since) AS unconfirmed_seconds

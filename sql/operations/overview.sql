@@ -84,8 +84,9 @@ proof (step, name, state, count, since, error, detail, folder, pair, cause) AS (
          CASE WHEN latest.is_excused AND s.state = latest.result THEN 'This raises no alarm. ' || latest.reason
               WHEN s.name = '' THEN CASE WHEN s.state = 'balanced' THEN coalesce(nullif(v.reason, ''), 'This row is about events, and not about amounts.') END
               WHEN s.state = 'accepted' THEN concat('A difference was accepted', ': ' || reconcile_describe(latest.totals), '. audit says by whom, and why.')
-              ELSE initcap(v.result) || format(' from %s until %s: %s.', date_trunc('second', v.since), date_trunc('second', v.until), reconcile_describe(v.totals))
-                     || coalesce(' Differences: ' || reconcile_describe(v.examples), '')
+              ELSE initcap(v.result) || format(' %s: %s.', coalesce(v.period ->> 'text', format('from %s until %s', date_trunc('second', v.since), date_trunc('second', v.until))),
+                                               reconcile_describe(v.totals))
+                     || coalesce(' Differences: ' || reconcile_describe_first(v.examples), '')
                      || CASE WHEN v.unsettled > 0 THEN format(' Groups that are not final yet were left out: %s.', v.unsettled) ELSE '' END END,
          s.consumer, coalesce(nullif(s.name, ''), 'events:' || s.consumer),
          CASE WHEN v.result = 'failed' THEN CASE WHEN s.consumer IN (SELECT name FROM part WHERE is_missing) THEN 'removed'
@@ -93,6 +94,7 @@ proof (step, name, state, count, since, error, detail, folder, pair, cause) AS (
               WHEN s.state = 'different' THEN CASE WHEN s.consumer IN (SELECT name FROM part WHERE is_missing) THEN 'removed totals' END
               WHEN s.state IN ('overdue', 'failed') AND s.consumer IN (TABLE abandoned) THEN 'abandoned'
               WHEN s.state IN ('overdue', 'failed') AND s.consumer IN (SELECT name FROM part WHERE is_missing) THEN 'not running'
+              WHEN s.state = 'overdue' AND latest.stuck_since IS NOT NULL THEN 'left out'
               WHEN (s.state, latest.result) = ('overdue', 'nothing compared') AND latest.findings IS NOT NULL
                 THEN CASE WHEN latest.reason LIKE '%No events were followed,%' THEN 'no outbox' ELSE 'empty' END END
   FROM reconcile_status() AS s

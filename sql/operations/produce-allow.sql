@@ -1,5 +1,6 @@
--- Lets the next run of the query emit more new events than twinbox.produce.max-events. Check the events with the command preview first.
--- A second allowance needs another reason.
--- @events  The maximum number of new events for that run. 0 cancels an earlier allowance
--- @reason  Your reason, such as an incident number; kept in the audit trail
-SELECT produce_allow(:topic, :source, :events, :reason) AS allowed_events
+-- Lets the next run of the query exceed twinbox.produce.max-events or twinbox.produce.max-amount. Check the events with the command preview first.
+-- An allowance replaces an earlier one, and needs another reason.
+-- @events=  The maximum number of new events for that run. 0 cancels an earlier allowance
+-- @reason   Your reason, such as an incident number; kept in the audit trail
+-- @amount=  The most that their amounts may add up to, such as 250000.50
+SELECT produce_allow(:topic, :source, :events, :amount, :reason) AS allowed_events, CAST(:amount AS numeric) AS allowed_amount

@@ -30,11 +30,14 @@ queued AS (
 ),
 changed AS (
   INSERT INTO produce_changed AS k (id, topic_name, source, event_key, known_hash, payload_hash)
-  SELECT DISTINCT ON (e.id) e.id, e.topic_name, e.source, e.event_key, e.first_hash, e.payload_hash
-  FROM (SELECT *, coalesce(known_hash, first_value(payload_hash) OVER (PARTITION BY id ORDER BY line)) AS first_hash
-        FROM page
-        WHERE refusal IS NULL) AS e
-  WHERE e.payload_hash <> e.first_hash
+  SELECT DISTINCT ON (e.id) e.id, e.topic_name, e.source, e.event_key, e.first_hash, e.content_hash
+  FROM (SELECT *, coalesce(known_hash, first_value(payload_hash) OVER event) AS first_hash,
+               produce_content_hash(payload_hash, attributes_hash, CASE WHEN known_hash IS NULL THEN first_value(attributes_hash) OVER event
+                                                                        ELSE produce_known_attributes(id) END) AS content_hash
+        FROM page, LATERAL (SELECT outbox_attributes_hash(parsed)) AS own (attributes_hash)
+        WHERE refusal IS NULL
+        WINDOW event AS (PARTITION BY id ORDER BY line)) AS e
+  WHERE e.content_hash <> e.first_hash
   ORDER BY e.id, e.line DESC
   ON CONFLICT ON CONSTRAINT produce_changed_pkey
   DO UPDATE SET payload_hash = excluded.payload_hash, last_seen_at = now(), times_seen = k.times_seen + 1

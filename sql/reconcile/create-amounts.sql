@@ -5,6 +5,8 @@ SET timezone = 'UTC';
 SET row_security = off;
 
 -- Holds the amounts that `reconcile` compares. The column "bigquery" is the expected amount, even if the source is PostgreSQL.
-CREATE TEMPORARY TABLE twinbox_amount (names text[] COLLATE "C", total int, bigquery numeric, postgres numeric, watermark timestamptz);
+CREATE TEMPORARY TABLE twinbox_amount (names text[] COLLATE "C", total int, bigquery numeric, postgres numeric, watermark timestamptz, first_watermark timestamptz);
 
-CREATE TEMPORARY TABLE twinbox_difference (pair text, names text[] COLLATE "C", total int, bigquery numeric, postgres numeric);
+CREATE TEMPORARY TABLE twinbox_unequal (names text[] COLLATE "C", hash bigint, since timestamptz, first_watermark timestamptz, state text);
+
+CREATE TEMPORARY TABLE twinbox_difference (pair text, is_left_out boolean, names text[] COLLATE "C", total int, bigquery numeric, postgres numeric);

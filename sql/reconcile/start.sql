@@ -19,6 +19,9 @@ topic AS (
 )
 SELECT (TABLE consumer) AS consumer_start,
        greatest((TABLE late), beginning, CASE WHEN NOT :has_query OR beginning IS NULL THEN CAST(:produce_from AS timestamptz) END, 'epoch') AS origin,
+       -- consumer_origin is NULL unless the consumer has begun after its topic.
+       greatest((TABLE late), CASE WHEN NOT :has_query AND CAST(:produce_from AS timestamptz) > coalesce(beginning, 'epoch')
+                                   THEN CAST(:produce_from AS timestamptz) END) AS consumer_origin,
        beginning IS NOT NULL AS has_source, :is_held OR twinbox_is_held('') AS is_held,
        cardinality(CAST(:first_keys AS text[])) > 0 AS has_received,
        -- has_outbox is false if the consumer has its own database, separate from the topic's outbox.

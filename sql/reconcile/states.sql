@@ -20,7 +20,7 @@ FROM (VALUES
                                       ELSE 'These rows are still not emitted: they came too late for the query''s last run, or it has never run. A run also emits all newer rows, so check them with preview first.' END),
   (9, 'missing', 'fault', 'These rows are in BigQuery, but not in the outbox.'),
   (10, 'duplicated', 'fault', 'BigQuery has several rows with the same event_key. Only one was emitted. Give each row its own key.'),
-  (10, 'changed', 'fault', 'These event keys were used again with another payload or due time, which was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then accept the changed rows.'),
+  (10, 'changed', 'fault', 'These event keys were used again with another payload, due time or attributes, which was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then accept the changed rows.'),
   (11, 'rejected', 'fault', 'These rows cannot become events. Correct them in BigQuery; produce-rejects shows the reasons.'),
   (12, 'dead', 'fault', 'Pub/Sub has rejected these events too often.'),
   (13, 'lost', 'fault', 'These events were published more than 15 minutes ago, but not applied. Look at the subscription''s backlog first. After a restore, follow docs/restore.md instead.'),

@@ -4,7 +4,7 @@
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql). Other processes
 -- repeat it when they start and find a role without its permissions.
 --
--- Functions were last changed in V71. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V73. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
@@ -25,7 +25,8 @@ BEGIN
              WHEN p.proname = 'twinbox_report_routes' THEN 'twinbox_consume, twinbox_dispatch, twinbox_produce'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
              WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
-             WHEN p.proname IN ('produce_refuse_copies', 'produce_refuse_early_start', 'produce_record_preview', 'produce_try_names') THEN 'twinbox_produce, twinbox_maintain'
+             WHEN p.proname IN ('produce_refuse_copies', 'produce_refuse_early_start', 'produce_record_preview', 'produce_try_names',
+                                'produce_known_attributes') THEN 'twinbox_produce, twinbox_maintain'
              WHEN p.proname IN ('twinbox_check_database', 'twinbox_check_address') THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
              WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
              WHEN p.proname = 'inbox_analyze' THEN 'twinbox_consume'
@@ -45,7 +46,7 @@ BEGIN
         'twinbox_check_database', 'twinbox_check_address', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt',
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
         'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received', 'twinbox_spell_keys', 'pubsub_outbox_keep_queued',
-        'twinbox_ids', 'twinbox_versions')
+        'twinbox_ids', 'twinbox_versions', 'produce_known_attributes')
   LOOP
     IF converts THEN
       -- Some overloads of outbox_put and outbox_schedule only convert their arguments and call the main overload. Anybody may execute them,
@@ -131,9 +132,9 @@ BEGIN
     inbox_message, inbox_call, twinbox_failure,
     produce_watermark, produce_run, produce_reject, produce_changed, produce_allowance, pubsub_outbox_scheduled
     TO twinbox_maintain;
-  GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open TO twinbox_maintain;
+  GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open, reconcile_unequal TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
-  GRANT UPDATE (examples) ON reconcile_result TO twinbox_maintain;
+  GRANT UPDATE (examples, left_out) ON reconcile_result TO twinbox_maintain;
   -- Locking a row requires an UPDATE permission, so grant it on payload_hash, a generated column that nobody can write.
   GRANT DELETE, UPDATE (payload_hash) ON pubsub_outbox TO twinbox_maintain;
 
@@ -157,8 +158,9 @@ BEGIN
     TO twinbox_reconcile;
   GRANT SELECT (at, action, name) ON twinbox_audit TO twinbox_reconcile;
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
-  GRANT SELECT ON twinbox_database, twinbox_restore, produce_schedule, twinbox_part TO twinbox_reconcile;
-  GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed, findings, is_excused, unread_since)
+  GRANT SELECT ON twinbox_database, twinbox_restore, produce_schedule, twinbox_part, reconcile_unequal TO twinbox_reconcile;
+  GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed, findings, is_excused, unread_since,
+                is_advisory)
     ON reconcile_result TO twinbox_reconcile;
   GRANT SELECT (seq, id, topic_name, created_at, payload_hash) ON pubsub_outbox TO twinbox_reconcile;
   GRANT SELECT (id, topic_name, due_at, scheduled_at) ON pubsub_outbox_scheduled TO twinbox_reconcile;
@@ -170,6 +172,7 @@ BEGIN
   GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_not_received, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
   -- The command preview needs the following permissions.
   GRANT SELECT ON produce_allowance, produce_preview TO twinbox_reconcile;
-  GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_refuse_early_start, produce_record_preview, produce_try_names TO twinbox_reconcile;
+  GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_refuse_early_start, produce_record_preview, produce_try_names, produce_known_attributes
+    TO twinbox_reconcile;
 END
 $$;

@@ -4,6 +4,7 @@ import { Committing } from './dialog.js';
 import { React, h, ui } from './lib.js';
 import { Outcome, changedEvents, hasOutcome } from './outcome.js';
 import { leftOut, number, plural, problemAlert, rowsTable, utc, viewOnly } from './parts.js';
+import { RESULTS } from './report.js';
 import { Reveal } from './reveal.js';
 
 /** @import {Answer, Field, Operation, Result, Values} from './api.js' */
@@ -68,7 +69,7 @@ const REJECTED = {
 
 /** @type {(result: Result, operation: Operation) => React.ReactNode} */
 const rows = (result, { builtIn, name }) => (result.rows.length
-  ? rowsTable('Result', result.rows, builtIn && name === 'produce-rejects' ? REJECTED : undefined)
+  ? rowsTable('Result', result.rows, builtIn ? { 'produce-rejects': REJECTED, 'reconcile-results': RESULTS }[name] : undefined)
   : h('p', { className: 'twinbox-subtle' }, 'No rows.'));
 
 /**
@@ -97,7 +98,7 @@ export function OperationForm({ operation, consumer, initial, given = {}, danger
   }
   const startsAtOnce = Boolean(close) && fields.length === 0 && !operation.refused;
   React.useEffect(() => {
-    if (startsAtOnce) dryRun();
+    if (startsAtOnce || operation.builtIn && operation.name === 'reconcile-results') dryRun();
   }, []);
 
   // Editing a field discards the dry run's result, which hides the commit button until the next dry run.

@@ -7,6 +7,7 @@ import { Audit, Operations } from './operations.js';
 import { Overview, worst } from './overview.js';
 import { number, stateLabel } from './parts.js';
 import { RepairDialog } from './repair.js';
+import { Report } from './report.js';
 
 /** @import {Process, Repair} from './api.js' */
 
@@ -90,8 +91,9 @@ function Views({ topic, choose }) {
         buttons.length > 1 && h(ui.ToggleGroup, { 'aria-label': 'Topic' }, buttons),
         overview.at && h('small', null, `Updated ${overview.at.toISOString().slice(11, 19)} UTC`)),
       h(ui.Nav, { variant: 'horizontal-subnav', 'aria-label': 'Twinbox' },
-        h(ui.NavList, null, Object.entries(views).map(([name, [title]]) => h(ui.NavItem, { key: name, isActive: name === view },
+        h(ui.NavList, null, Object.entries(views).map(([name, [title]]) => h(ui.NavItem, { key: name, isActive: name === view && path !== 'report' },
           h(router.Link, { to: `/twinbox/${name}` }, title,
             name === 'failures' && failures > 0 && h(ui.Label, { isCompact: true, color: 'red' }, number(failures)))))))),
-    h(ui.PageSection, { id: 'twinbox-view', tabIndex: -1, className: 'twinbox twinbox-stack', hasBodyWrapper: false, isFilled: true }, views[view][1]));
+    h(ui.PageSection, { id: 'twinbox-view', tabIndex: -1, className: 'twinbox twinbox-stack', hasBodyWrapper: false, isFilled: true },
+      path === 'report' ? h(Report) : views[view][1]));
 }

@@ -4,7 +4,7 @@ import { React, h, router, table, ui } from './lib.js';
 /** @import {ReactNode} from 'react' */
 /** @import {Answer, Problem, Result, Row} from './api.js' */
 
-const TIME = /^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d)(\.\d+)?\+00$/;
+const TIME = /^(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)(\.\d+)?\+00(:00)?$/;
 
 /** @param {number} value */
 export const number = (value) => value.toLocaleString('en');
@@ -13,11 +13,11 @@ export const number = (value) => value.toLocaleString('en');
 export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 
 /** @param {string} time a timestamp in PostgreSQL's text format */
-export const utc = (time) => time.replace(TIME, '$1 UTC');
+export const utc = (time) => time.replace(TIME, '$1 $2 UTC');
 
 /** @param {string} time */
 export function age(time) {
-  const seconds = Math.max(0, (Date.now() - Date.parse(time.replace(TIME, '$1Z').replace(' ', 'T'))) / 1000);
+  const seconds = Math.max(0, (Date.now() - Date.parse(time.replace(TIME, '$1T$2Z'))) / 1000);
   /** @type {[number, string][]} */
   const units = [[86400, 'days'], [3600, 'h'], [60, 'min']];
   const [size, unit] = units.find(([length]) => seconds >= 2 * length) ?? [1, 's'];
@@ -69,7 +69,7 @@ export const leftOut = ({ rows, total }) =>
 
 /** @param {unknown} value */
 function cell(value) {
-  const text = String(value ?? '');
+  const text = value && typeof value === 'object' ? JSON.stringify(value) : String(value ?? '');
   return h('span', { className: text.length > 40 ? 'twinbox-long' : 'twinbox-name' }, utc(text));
 }
 

@@ -32,7 +32,7 @@
                         variableReceive: pages
                     - bean:
                         id: produce-limit-events
-                        description: Fails the run if it would emit more events than twinbox.produce.max-events allows
+                        description: Fails the run if it would exceed twinbox.produce.max-events or twinbox.produce.max-amount
                         ref: eventLimit
                     - loop:
                         id: produce-pages

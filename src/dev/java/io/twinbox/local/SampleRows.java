@@ -8,7 +8,6 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.rows.SourceTables;
 import io.twinbox.produce.RangeQuery;
-import io.twinbox.produce.StartDate;
 import io.twinbox.produce.Tally;
 import io.twinbox.project.Folder;
 import java.io.PrintWriter;
@@ -88,10 +87,6 @@ final class SampleRows {
       Map<String, Object> run = runs.get(0);
       out.println(run.get("summary"));
       Path query = folder.resolve("query.sql");
-      if (run.get("since") instanceof Timestamp start
-          && StartDate.excludesDaysBefore(query, start.toInstant())) {
-        run.put("since", Timestamp.from(Instant.EPOCH));
-      }
       try (Tally tally = new Tally(database, settings, List.of(), false)) {
         new RangeQuery(query, settings)
             .run(run, cost -> {}, progress -> {}, warning -> {})

@@ -7,7 +7,7 @@ SELECT format('The query of %s has run: %s emitted, %s changed, %s rejected.', r
               (SELECT count(*) FROM produce_changed
                WHERE (topic_name, source) = (r.topic_name, r.source) AND last_seen_at >= :saved_at AND accepted_hash IS DISTINCT FROM payload_hash),
               r.rows_rejected) AS summary,
-       w.beginning AS since, r.since AS until, r.max_bytes_billed
+       CAST('epoch' AS timestamptz) AS since, w.beginning, r.since AS until, r.max_bytes_billed
 FROM produce_run AS r
 JOIN produce_watermark AS w USING (topic_name, source, backfill)
 WHERE (topic_name, source, backfill) = (:topic, :source, '')

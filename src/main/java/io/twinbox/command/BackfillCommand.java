@@ -1,9 +1,13 @@
 package io.twinbox.command;
 
 import io.twinbox.command.cli.Input;
+import io.twinbox.produce.RunLimit;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -49,6 +53,13 @@ final class BackfillCommand implements Runnable {
           "The maximum number of new events in the whole range (default: twinbox.produce.max-events )")
   private Long maxEvents;
 
+  @Option(
+      names = "--max-amount",
+      paramLabel = "NUMBER",
+      description =
+          "The most that their amounts may add up to (default: twinbox.produce.max-amount )")
+  private BigDecimal maxAmount;
+
   private final ProduceCommand produce;
 
   BackfillCommand(ProduceCommand produce) {
@@ -72,12 +83,18 @@ final class BackfillCommand implements Runnable {
     if (step != null) {
       settings.add("--twinbox.produce.step=" + step);
     }
-    if (maxEvents != null) {
-      settings.add("--twinbox.produce.max-events=" + maxEvents);
-      produce.requireDeployedVariables();
-    } else {
-      produce.requireDeployedVariables("twinbox.produce.max-events");
-    }
+    Map<String, Number> limits = new TreeMap<>();
+    limits.put(RunLimit.EVENTS, maxEvents);
+    limits.put(RunLimit.AMOUNT, maxAmount);
+    List<String> deployed = new ArrayList<>(List.of(RunLimit.FIELD));
+    limits.forEach((name, value) -> {
+      if (value == null) {
+        deployed.add(name);
+      } else {
+        settings.add("--" + name + "=" + value);
+      }
+    });
+    produce.requireDeployedVariables(deployed.toArray(String[]::new));
     produce.runWith(settings.toArray(String[]::new));
   }
 }

@@ -127,9 +127,6 @@ public final class NightlyReconcile {
   }
 
   private static String describe(Balance balanced) {
-    String range =
-        "Balanced: %s, from %s until %s."
-            .formatted(balanced.name(), balanced.since(), balanced.until());
-    return balanced.reason() == null ? range : range + " " + balanced.reason();
+    return "Balanced: %s, %s.".formatted(balanced.name(), balanced.period());
   }
 }

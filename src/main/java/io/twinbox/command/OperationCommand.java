@@ -171,6 +171,9 @@ final class OperationCommand implements Callable<Integer> {
     if (!json && file.isBuiltIn() && file.name().equals("status") && result.rows().isEmpty()) {
       OperationReport.printAllWell(RecordedName.in(databases), out);
     } else if (!json) {
+      if (file.isBuiltIn()) {
+        result.rows().forEach(row -> row.remove(SqlOperations.REPORT));
+      }
       new OperationReport(environment, file).print(result, commit, out, err);
     }
     List<Map<String, Object>> outcome = List.of();

@@ -16,9 +16,12 @@ import io.twinbox.produce.BigQueryConfiguration;
 import io.twinbox.produce.EventLimit;
 import io.twinbox.produce.Pages;
 import io.twinbox.produce.RangeQuery;
+import io.twinbox.produce.RunLimit;
+import io.twinbox.produce.RunSize;
 import io.twinbox.produce.Tally;
 import io.twinbox.serve.CommandSettings;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Timestamp;
@@ -127,9 +130,12 @@ final class PreviewCommand implements Callable<Integer> {
         csv.save();
       }
       requireAcceptedNames(JdbcClient.create(jdbc));
-      // A preview of the next version may run before the rollout has migrated the database.
+
       jdbc.queryForList(Tally.statement("refuse-early-start"), parameters);
-      requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"), jdbc.getJdbcTemplate());
+      RunSize allowed =
+          new RunSize(
+              (Long) range.get("allowed_events"), (BigDecimal) range.get("allowed_amount"), 0);
+      requireWithinLimit(tally, counts.get(0).rows(), allowed, jdbc.getJdbcTemplate());
     }
     return 0;
   }
@@ -198,20 +204,24 @@ final class PreviewCommand implements Callable<Integer> {
     }
   }
 
-  private void requireWithinLimit(long events, long allowed, JdbcTemplate jdbc) {
-    Long limit = environment.getProperty(EventLimit.SETTING, Long.class);
-    if (from == null && limit != null && events > Math.max(limit, allowed)) {
-      throw new IllegalStateException(
-          "produce would emit none of these events, because %s.%n%s"
-              .formatted(
-                  EventLimit.excess(events, limit, allowed),
-                  EventLimit.remedy(Shell.program(environment), events, limit)));
-    } else if (from != null && events > 0) {
-      long total = events + EventLimit.queued(jdbc, environment, from.toString(), until.toString());
-      if (total > EventLimit.ofBackfill(environment)) {
+  private void requireWithinLimit(Tally tally, long events, RunSize allowed, JdbcTemplate jdbc) {
+    RunLimit limit = RunLimit.of(environment);
+    RunSize size = limit.amount() == null ? new RunSize(events, BigDecimal.ZERO, 0) : tally.size();
+    if (from == null) {
+      String excess = limit.excess(size, allowed);
+      if (excess != null) {
         throw new IllegalStateException(
-            "The backfill would stop, because %s.%n%s If the events are correct, run it with --max-events=%s"
-                .formatted(EventLimit.excess(total, limit, 0), EventLimit.RELOAD_WARNING, total));
+            "produce would emit none of these events, because %s.%n%s"
+                .formatted(excess, limit.remedy(Shell.program(environment), size)));
+      }
+    } else if (events > 0) {
+      RunSize total =
+          size.plus(EventLimit.queued(jdbc, environment, from.toString(), until.toString()));
+      String excess = limit.excess(total, RunSize.NONE);
+      if (excess != null) {
+        throw new IllegalStateException(
+            "The backfill would stop, because %s.%n%s"
+                .formatted(excess, limit.backfillRemedy(total)));
       }
     }
   }

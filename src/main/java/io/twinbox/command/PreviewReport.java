@@ -17,12 +17,12 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
@@ -34,9 +34,6 @@ import picocli.CommandLine.Option;
 final class PreviewReport {
 
   private record Group(Map<String, String> by, long events, Map<String, String> sums) {}
-
-  private static final Pattern NUMBER =
-      Pattern.compile("^[+-]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]{1,3})?$");
 
   private static final List<String> COLUMNS =
       List.of("watermark", "topic_name", "ordering_key", "attributes", "payload");
@@ -103,7 +100,7 @@ final class PreviewReport {
               "limit",
               limit,
               "number",
-              NUMBER.pattern()),
+              Tally.NUMBER.pattern()),
           this::addGroup);
     }
     Long bytes = costs.containsValue(null) ? null : costs.values().stream().reduce(0L, Long::sum);
@@ -192,9 +189,10 @@ final class PreviewReport {
 
   private List<String> cells(ResultSet row) throws SQLException {
     List<String> cells = new ArrayList<>(List.of(Csv.text(row.getString("event_key"))));
-    for (String value : (String[]) row.getArray("fields").getArray()) {
+    for (String value :
+        Arrays.copyOf((String[]) row.getArray("fields").getArray(), fields().size())) {
       boolean isAmount =
-          cells.size() > by.size() && value != null && NUMBER.matcher(value).matches();
+          cells.size() > by.size() && value != null && Tally.NUMBER.matcher(value).matches();
       cells.add(isAmount ? value : Csv.text(value));
     }
     for (String column : COLUMNS) {

@@ -6,6 +6,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.produce.RunLimit;
 import io.twinbox.serve.CommandSettings;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,7 +33,11 @@ record ProduceCommand(
               .formatted(topic));
     }
     requireDeployedVariables(
-        "twinbox.produce.lookback", "twinbox.produce.from", "twinbox.produce.max-events");
+        "twinbox.produce.lookback",
+        "twinbox.produce.from",
+        RunLimit.EVENTS,
+        RunLimit.AMOUNT,
+        RunLimit.FIELD);
     runWith("--produce.on-request=true");
   }
 

@@ -59,8 +59,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
     } else if (!faulty.isEmpty()) {
       return "Something needs repair in " + String.join(", ", faulty);
     } else if (isOpen
-        || folders.stream()
-            .anyMatch(f -> f.pending() > 0 || f.readNothing || f.hasLeftOutGroups())) {
+        || folders.stream().anyMatch(f -> f.pending() > 0 || f.readNothing || f.hasLaterGroups())) {
       return "Nothing to repair so far, but not everything could be compared yet";
     } else if (folders.stream().anyMatch(f -> !f.balances.isEmpty())) {
       return "Nothing to repair, and all totals balance";
@@ -104,26 +103,34 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
       return;
     }
     String groups = "%,d group%s".formatted(amounts.groups(), amounts.groups() == 1 ? "" : "s");
+    long differing = amounts.counts().differing();
     out.printf(
-        "%n%s: %s, %s, from %s until %s%n",
+        "%n%s: %s, %s, %s%n",
         result,
         balance.name(),
-        amounts.differing() == 0 ? groups : "%,d of %s".formatted(amounts.differing(), groups),
-        balance.since(),
-        balance.until());
+        differing == 0 ? groups : "%,d of %s".formatted(differing, groups),
+        balance.period());
     if (balance.reason() != null) {
       Lines.wrap(out, "", balance.reason(), 0);
     }
     printAmounts(amounts.totals());
-    if (amounts.differing() > 0 && isLog) {
-      out.println("The console's overview shows the groups that differ.");
-    } else if (amounts.differing() > 0) {
-      List<Amount> differences = amounts.firstDifferences(limit + 1L);
+    if (isLog) {
+      if (differing > 0) {
+        out.println("The console's overview shows the groups that differ.");
+      }
+      return;
+    }
+    if (differing > 0) {
       out.println();
-      printAmounts(differences.subList(0, Math.min(limit, differences.size())));
-      if (differences.size() > limit) {
+      printAmounts(amounts.firstDifferences(limit));
+      if (amounts.counts().differingAmounts() > limit) {
         out.println("There are more differences. --csv=FILE writes all of them.");
       }
+    }
+    if (amounts.counts().leftOut() > 0) {
+      out.printf(
+          "%nLeft out (%,d in all). Do not correct these yet:%n", amounts.counts().leftOut());
+      printAmounts(amounts.firstLeftOut(limit));
     }
   }
 
@@ -172,6 +179,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
         for (Map.Entry<String, Object> field : balance.summary().entrySet()) {
           json.writeObjectField(field.getKey(), field.getValue());
         }
+        json.writeObjectField("left_out", balance.comparison().firstLeftOut(isLog ? 0 : limit));
         json.writeArrayFieldStart("differences");
         balance.comparison().forEachDifference(isLog ? 0 : Long.MAX_VALUE, a -> write(a, json));
         json.writeEndArray();

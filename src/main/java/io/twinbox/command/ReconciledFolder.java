@@ -103,6 +103,7 @@ final class ReconciledFolder implements AutoCloseable {
       // under the query's own name can end them, because the consumer may have begun later.
       try (ReconciledFolder query = new ReconciledFolder(dir, program, mayLackOutbox, progress)) {
         query.deadline = deadline;
+        query.isDeployed = isDeployed;
         query.reconcile(
             TopicSettings.withoutConsumer(settings), List.of(), from, until, limit, scheduled);
         query.states.stream()
@@ -147,7 +148,7 @@ final class ReconciledFolder implements AutoCloseable {
         awaitsQuery = true;
         notes.add("This result is not final, because the topic's query has unread rows.");
       }
-      ledger = new TotalsReconciler(settings, inbox, settled, progress);
+      ledger = new TotalsReconciler(settings, inbox, settled, isDeployed, progress);
       RuntimeException failure = null;
       try {
         followEvents(settings, outbox, end, limit);
@@ -172,8 +173,7 @@ final class ReconciledFolder implements AutoCloseable {
       EventVerdict events = new EventVerdict(this, settled, inbox);
       events.record(ledger, until, scheduled, !pairs.isEmpty());
       for (TotalsFiles pair : pairs) {
-        balances.add(
-            ledger.compare(pair, until, error, events.lacksEvents(), scheduled, isDeployed));
+        balances.add(ledger.compare(pair, until, error, events.lacksEvents(), scheduled));
       }
       if (failure != null) {
         throw failure;
@@ -318,9 +318,9 @@ final class ReconciledFolder implements AutoCloseable {
         || has(Balance.Result.FAILED);
   }
 
-  /** Returns whether differing groups were left out, because they have changed too recently. */
-  boolean hasLeftOutGroups() {
-    return balances.stream().anyMatch(balance -> balance.comparison().unsettled > 0);
+  /** Returns whether the ledger lacks groups that began after the period. */
+  boolean hasLaterGroups() {
+    return balances.stream().anyMatch(balance -> balance.period().laterGroups() > 0);
   }
 
   boolean lacksVerdict() {

@@ -6,8 +6,10 @@ import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Positive;
 import jakarta.validation.constraints.PositiveOrZero;
+import java.math.BigDecimal;
 import java.time.Instant;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.util.StringUtils;
 import org.springframework.validation.annotation.Validated;
 
 /**
@@ -27,7 +29,9 @@ record ProduceProperties(
     @Pattern(regexp = OPTIONAL_DURATION + "|schedule", message = POSITIVE_DURATION) String interval,
     @Positive long maxBytesBilled,
     @Positive long maxBytesBilledPerDay,
-    @PositiveOrZero Long maxEvents) {
+    @PositiveOrZero Long maxEvents,
+    @PositiveOrZero BigDecimal maxAmount,
+    String amountField) {
 
   private static final String OPTIONAL_DURATION = "([1-9]\\d*(s|m|h|d))?";
   private static final String POSITIVE_DURATION =
@@ -35,6 +39,11 @@ record ProduceProperties(
 
   boolean isBackfill() {
     return until != null;
+  }
+
+  @AssertTrue(message = "max-amount needs amount-field, the field of the payload to add up")
+  boolean isAmountNamed() {
+    return maxAmount == null || StringUtils.hasText(amountField);
   }
 
   @AssertTrue(message = "until must be later than from")

@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
@@ -18,6 +20,9 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Counts how many query rows would be emitted, skipped or rejected, without emitting any. */
 public final class Tally implements AutoCloseable {
+
+  public static final Pattern NUMBER =
+      Pattern.compile("^[+-]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]{1,3})?$");
 
   public record Count(String state, long rows, String meaning, String example) {}
 
@@ -28,18 +33,23 @@ public final class Tally implements AutoCloseable {
 
   /**
    * Creates a temporary table for counting a query's events. It keeps only the given {@code fields}
-   * of each payload, unless {@code keepsContent} is true.
+   * of each payload, and after them the amount for a {@link RunLimit}, unless {@code keepsContent}
+   * is true.
    */
   public Tally(
       Connection connection, Environment settings, List<String> fields, boolean keepsContent) {
     jdbc = new NamedParameterJdbcTemplate(new SingleConnectionDataSource(connection, true));
+    RunLimit limit = RunLimit.of(settings);
     parameters =
         new MapSqlParameterSource("topic", settings.getRequiredProperty("topic.name"))
             .addValue("source", settings.getRequiredProperty("twinbox.source"))
+            .addValue("number", NUMBER.pattern())
+            .addValue("has_amounts", limit.amount() != null)
             .addValue("keeps_content", keepsContent);
     wanted =
         new JsonFields(
-            fields.stream()
+            Stream.concat(
+                    fields.stream(), Stream.of(limit.field()).filter(_ -> limit.amount() != null))
                 .map(name ->
                     name.matches("(payload|attributes)\\..*|topic_name") ? name : "payload." + name)
                 .toList());
@@ -79,6 +89,10 @@ public final class Tally implements AutoCloseable {
   /** Counts the query's rows by state, such as new or rejected. The state "new" comes first. */
   public List<Count> count() {
     return jdbc.query(statement("count"), new DataClassRowMapper<>(Count.class));
+  }
+
+  public RunSize size() {
+    return jdbc.queryForObject(statement("size"), parameters, RunSize.ROW);
   }
 
   public static String statement(String name) {

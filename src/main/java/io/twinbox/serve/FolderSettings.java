@@ -62,7 +62,9 @@ final class FolderSettings {
           "twinbox.consume.key",
           "twinbox.consume.key-attribute",
           "twinbox.produce.from",
-          "twinbox.produce.max-events");
+          "twinbox.produce.max-events",
+          "twinbox.produce.max-amount",
+          "twinbox.produce.amount-field");
 
   /**
    * Settings that all topics and consumers in a process must share. There is only one console to

@@ -8,6 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.util.PSQLWarning;
 
 class ChangedRowsTest extends CommandTestBase {
@@ -51,6 +53,44 @@ class ChangedRowsTest extends CommandTestBase {
     assertThat(rows("search --for=" + id, "changed")).containsExactly("null");
     assertThat(rows("audit --ids=" + id, "action", "name", "reason"))
         .containsExactly("accept_changed orders INC-7");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"outbox_put(%s)", "outbox_schedule(%s, due_at => now())"})
+  void otherAttributesMakeAChangedRowUnlessTheyBelongToATraceOrToTwinbox(String call)
+      throws IOException {
+    String emit =
+        "SELECT "
+            + call.formatted(
+                "'orders', 'x', CAST(? AS jsonb), event_key => 'O-1', source => 'shop'");
+    jdbc.queryForList(
+        emit,
+        "{\"type\": \"order\", \"traceparent\": \"1\", \"outbox_doubt\": \"2026-01-01T00:00:00Z\"}");
+    jdbc.queryForList(emit, "{\"traceparent\": \"2\", \"note\": null, \"type\": \"order\"}");
+    assertThat(rows("changed-rows")).isEmpty();
+
+    jdbc.queryForList(emit, "{\"type\": \"refund\"}");
+    assertThat(rows("changed-rows", "event_key")).containsExactly("O-1");
+    repair("accept-changed");
+    jdbc.queryForList(emit, "{\"type\": \"chargeback\"}");
+    assertThat(rows("changed-rows", "event_key")).containsExactly("O-1");
+  }
+
+  @Test
+  @Tag("slow")
+  void otherAttributesAreNoticedAfterThePublishedEventsContentWasDeleted() throws IOException {
+    String emit =
+        "SELECT outbox_put('orders', 'x', jsonb_build_object('type', CAST(? AS text)), event_key => 'O-1')";
+    createTopicAndSubscription();
+    start("dispatch");
+    jdbc.queryForList(emit, "order");
+    eventually().until(() -> count("pubsub_outbox_done") == 1);
+    jdbc.execute("DELETE FROM pubsub_outbox");
+
+    jdbc.queryForList(emit, "order");
+    assertThat(rows("changed-rows")).isEmpty();
+    jdbc.queryForList(emit, "refund");
+    assertThat(rows("changed-rows")).hasSize(1);
   }
 
   @Test

@@ -172,7 +172,8 @@ class OpenFaultsTest extends TotalsTestBase {
   void anEmptyPartOfATimeRangeThatHasJustBalancedRaisesNoAlarm() throws IOException {
     row("C-1", "EUR", "20", "20", daysAgo(9));
     published("applied", daysAgo(3), true);
-    assertThat(result("--from=" + daysAgo(10), "--until=" + daysAgo(2))).isEqualTo("balanced");
+    assertThat(result("--scheduled", "--from=" + daysAgo(10), "--until=" + daysAgo(2)))
+        .isEqualTo("balanced");
 
     reconcile("--from=" + daysAgo(5), "--until=" + daysAgo(2));
     reconcile("--from=" + daysAgo(5), "--until=" + daysAgo(1));
@@ -390,7 +391,7 @@ class OpenFaultsTest extends TotalsTestBase {
 
     jdbc.execute("UPDATE reconcile_result SET checked_at = checked_at - interval '5 hours'");
     row("loaded", "EUR", null, "1", now.minus(Duration.ofHours(38)).toString());
-    reconcile();
+    reconcile("--scheduled");
     assertThat(trouble()).as("After the correction").isEmpty();
   }
 
@@ -436,45 +437,49 @@ class OpenFaultsTest extends TotalsTestBase {
     return now.minus(Duration.ofMinutes(minutes)).toString();
   }
 
-  @ParameterizedTest
-  @CsvSource({"true", "false"})
-  void aRecentDifferenceIsNotBalancedUnlessAnUnreadRowOrAPendingEventCanExplainIt(
-      boolean sharesFolder) throws IOException {
-    if (sharesFolder) {
-      query(QUERY);
-    } else {
-      queryInItsOwnFolder();
-    }
+  @Test
+  void aRecentWrongAmountIsNotBalancedEvenIfOnlyTheConsumerIsChecked() throws IOException {
     bookARecentRowWrongly();
+
     assertThat(reconcile()).as("%s", out).isEqualTo(4);
-    assertThat(out.toString()).contains("Not final: revenue", "no unread row or pending event");
-
-    row("newer", "EUR", "1", null, minutesAgo(1));
-    assertThat(reconcile()).as("A newer row explains only its own group: %s", out).isEqualTo(4);
-
-    jdbc.execute("DELETE FROM transactional_inbox WHERE created_at > now() - interval '1 day'");
-    assertThat(reconcile()).as("With an event in flight: %s", out).isZero();
-    jdbc.execute(
-        "INSERT INTO transactional_inbox SELECT 'ledger', id FROM pubsub_outbox_done ON CONFLICT DO NOTHING");
-
-    row("late", "EUR", "1", null, minutesAgo(20));
-    assertThat(reconcile()).as("With a late row: %s", out).isZero();
+    assertThat(out.toString())
+        .containsSubsequence("Not final: revenue", "Left out", "recent", "-495");
+    assertThat(reconcile("--scheduled")).isEqualTo(4);
+    assertThat(out.toString()).as("A log names no group").doesNotContain("recent ");
   }
 
   @Test
-  void aConsumerLearnsFromTheQuerysNightlyRunThatNoRowExplainsARecentDifference()
-      throws IOException {
+  void aMissingGroupIsOutsideThePeriodOnlyIfAllItsRowsCameLaterAndMayBeUnread() throws IOException {
+    query(QUERY);
     bookARecentRowWrongly();
-    assertThat(result()).as("Nobody has looked for unread rows").isEqualTo("balanced");
+    jdbc.execute("DELETE FROM booking WHERE customer = 'recent'");
+    assertThat(result()).as("Its event has been applied").isEqualTo("not final");
 
-    queryInItsOwnFolder();
-    run("reconcile", topicDir.resolve("usage").toString(), "--scheduled");
-    FileSystemUtils.deleteRecursively(topicDir.resolve("usage"));
-    assertThat(result()).isEqualTo("not final");
-
-    jdbc.execute("UPDATE booking SET amount = 500 WHERE customer = 'recent'");
-    row("newer", "EUR", "1", null, minutesAgo(1));
+    row("recent", "EUR", null, "500", minutesAgo(10));
+    row("new", "EUR", "1", null, minutesAgo(1));
     assertThat(result()).isEqualTo("balanced");
+    assertThat(balance().at("/period/later_groups").asInt()).isOne();
+    assertThat(reconcile("--final")).isEqualTo(4);
+
+    row("old", "EUR", "1", null, minutesAgo(1));
+    jdbc.execute("DELETE FROM booking WHERE customer = 'old'");
+    assertThat(result()).as("It has an older row too").isEqualTo("not final");
+  }
+
+  @Test
+  void aRunByHandWithANarrowedQueryEndsNoAlarm() throws IOException {
+    query(QUERY);
+    bookARecentRowWrongly();
+    jdbc.execute("UPDATE booking SET amount = 500 WHERE customer = 'recent'");
+    row("missed", "EUR", "500", "500", daysAgo(3));
+    List<String> alarm = troubleAfterANight();
+    assertThat(alarm).isNotEmpty();
+
+    topicFile("query.sql", QUERY + " AND customer <> 'missed'");
+    assertThat(reconcile()).as("%s", out).isZero();
+
+    assertThat(err.toString()).contains("A run by hand ends no alarm");
+    assertThat(trouble()).isEqualTo(alarm);
   }
 
   @Test

@@ -26,8 +26,8 @@ class ReconcileResultsTest extends CommandTestBase {
 
     record("different", true, 1, 21);
     record("different", false, 5, 6);
-    record("balanced", false, 2, 22);
-    record("balanced", false, 1, 20);
+    record("balanced", true, 2, 22);
+    record("balanced", true, 1, 20);
     record("not final", true, 1, 22);
     assertThat(amounts("name", "state", "count", "health", "error"))
         .containsExactly(
@@ -40,6 +40,8 @@ class ReconcileResultsTest extends CommandTestBase {
     assertThat(metric("reconcile", "pair", "differing_groups")).containsExactly("revenue 1");
 
     record("balanced", false, 1, 21);
+    assertThat(amounts("state")).as("After a run by hand").containsExactly("different");
+    record("balanced", true, 1, 21);
     assertThat(amounts("state")).containsExactly("balanced");
     record("different", false, 1, 21);
     record("balanced", true, 10, 23);

@@ -48,16 +48,18 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void totalsOfTheWholeLedgerSkipOnlyTheSumsFromBeforeTheTopicsStart() throws IOException {
+  void totalsOfTheWholeLedgerSkipOnlyTheSumsFromBeforeALaterConsumersStart() throws IOException {
     readFrom("usage", daysAgo(200));
     totals(
         "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
         "SELECT customer, sum(amount) AS total FROM booking GROUP BY 1");
-    row("billed elsewhere", "EUR", "90", null, daysAgo(300));
-    assertThat(result("--from=" + daysAgo(9))).isEqualTo("balanced");
+    row("prepaid", "EUR", "900", null, daysAgo(300));
+    assertThat(result()).isEqualTo("different");
 
-    row("missing", "EUR", "1", null, daysAgo(100));
-    assertThat(result("--from=" + daysAgo(9))).isEqualTo("different");
+    runConsumerSince(daysAgo(4));
+    published("earlier", daysAgo(6), false);
+    assertThat(result()).isEqualTo("balanced");
+    assertThat(balance().at("/period/from").asText()).isEqualTo(daysAgo(4));
   }
 
   @Test

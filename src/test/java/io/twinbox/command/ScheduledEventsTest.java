@@ -10,7 +10,6 @@ import io.twinbox.errors.DatabaseFailure;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +117,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   void aLockedScheduledEventDelaysOnlyTheEventsWithTheSameOrderingKey(String sql)
       throws SQLException {
     jdbc.execute(
-        "SELECT outbox_schedule('orders', n::text, '{}', 'a', n::text, due_at => to_timestamp(n)) FROM generate_series(100, 1, -1) AS n");
+        "SELECT outbox_schedule('orders', n::text, '{}', 'a', n::text, due_at => to_timestamp(1e9 + n)) FROM generate_series(100, 1, -1) AS n");
     schedule("other", "0", "b");
 
     try (Connection other = begin(sql)) {
@@ -213,18 +212,14 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anEventScheduledForAnImplausiblyOldDateIsDueAtOnceAndCausesAWarning() throws SQLException {
+  void aTimeThatWasNeverSetIsRefusedAndOneInTheRecentPastIsDueAtOnce() {
     String schedule = "SELECT outbox_schedule('orders', 'x', event_key => '%s', due_at => '%1$s')";
-    try (Connection session = dataSource(databaseUrl).getConnection();
-        Statement statement = session.createStatement()) {
-      for (String unset : List.of("0001-01-01Z", "1899-12-30Z", "1970-01-21Z")) {
-        statement.execute(schedule.formatted(unset));
-        assertThat((Throwable) statement.getWarnings()).hasMessageContaining("is due at once");
-      }
-      statement.execute(schedule.formatted("2020-01-01Z"));
-      assertThat((Throwable) statement.getWarnings()).isNull();
+    for (String unset : List.of("0001-01-01Z", "1899-12-30Z", "1970-01-21Z")) {
+      assertThatThrownBy(() -> jdbc.execute(schedule.formatted(unset)))
+          .hasMessageContaining("before the year 2000");
     }
-    assertThat(move()).hasSize(4);
+    jdbc.execute(schedule.formatted("2020-01-01Z"));
+    assertThat(move()).hasSize(1);
   }
 
   @Test

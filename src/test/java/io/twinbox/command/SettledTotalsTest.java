@@ -212,26 +212,45 @@ class SettledTotalsTest extends TotalsTestBase {
     assertResult("different", ago(240));
 
     row("sum", "EUR", "32", null, ago(1).toString());
-    assertResult("balanced", ago(240));
-
-    assertThat(balance().get("unsettled").asInt()).isEqualTo(2);
+    assertResult("not final", ago(240));
+    assertThat(balance().get("unsettled").asInt()).isOne();
     assertThat(balance().at("/totals/0/bigquery").asText()).isEqualTo("10");
     assertThat(rows("reconcile-status", "state")).containsExactly("different");
   }
 
   @Test
-  void aComparisonThatLeavesOutADifferingGroupSaysSoAndIsNotFinal() throws Exception {
+  void aGroupThatLooksNewAfterAReloadIsNotOutsideThePeriodIfAnEarlierRunHasSeenIt()
+      throws Exception {
+    String sums =
+        "SELECT customer, SUM(amount) AS total, MAX(%s) AS watermark FROM billing.usage GROUP BY 1";
+    String booked = "SELECT customer, sum(amount) AS total FROM booking GROUP BY 1";
+    totals(sums.formatted("arrived"), booked);
+    assertResult("balanced", ago(240), "--scheduled");
+    jdbc.execute("UPDATE reconcile_unequal SET since = since - interval '1 day'");
+
+    totals(sums.formatted("TIMESTAMP '" + ago(1) + "'"), booked);
+
+    assertResult("not final", ago(240), "--scheduled");
+  }
+
+  @Test
+  void anAcceptedDifferenceDoesNotHideAGroupThatStaysLeftOut() throws Exception {
+    settings.put("twinbox.consumer", "ledger");
     totals(
         "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
         "SELECT customer, sum(amount) AS total FROM booking GROUP BY 1");
-    row("reloaded", "EUR", "1250", "1", ago(1).toString());
-    row("late", "EUR", null, "5", ago(120).toString());
-    publish();
-    jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", event.toString());
+    row("accepted", "EUR", "10", "1", ago(300).toString());
+    row("busy", "EUR", "540", "45", ago(1).toString());
+    assertResult("different", ago(240), "--scheduled");
+    repair("reconcile-accept --name=revenue");
+    jdbc.execute("UPDATE reconcile_unequal SET since = since - interval '2 days'");
 
-    assertThat(reconcile()).as("%s", out).isZero();
-    assertThat(rows("overview", "detail")).anyMatch(row -> row.contains("were left out: "));
-    assertThat(reconcile("--final")).as("%s", out).isEqualTo(4);
+    assertResult("different", ago(240), "--scheduled");
+
+    assertThat(rows("reconcile-status", "state", "reason"))
+        .singleElement()
+        .asString()
+        .startsWith("different The same group has been left out");
   }
 
   @Test

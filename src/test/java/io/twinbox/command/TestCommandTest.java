@@ -751,6 +751,24 @@ class TestCommandTest {
   }
 
   @Test
+  void rehearseDoesNotCountAnEventForWhichNeitherHandlerWrites() throws IOException {
+    databaseUrl = TwinboxTest.createDatabase();
+    new JdbcTemplate(TwinboxTest.dataSource(databaseUrl))
+        .execute(
+            "CREATE TABLE entry (id int PRIMARY KEY, total numeric); INSERT INTO entry VALUES (1, 500); SELECT outbox_put('orders', '{}')");
+    String insert = "INSERT INTO entry VALUES (1, %s) ON CONFLICT DO NOTHING";
+    file("reserve.sql", insert.formatted("500"));
+    Path edited = Files.createDirectory(topic.resolve("edited"));
+    for (String name : List.of("topic.properties", "handle.camel.yaml")) {
+      Files.copy(topic.resolve(name), edited.resolve(name));
+    }
+    Files.writeString(edited.resolve("reserve.sql"), insert.formatted("500 / 100"));
+
+    assertThat(run("rehearse", edited.toString())).isEqualTo(4);
+    assertThat(out.toString()).contains("neither handler writes");
+  }
+
+  @Test
   void rehearseListsOnlyTheRowsThatTheEditedHandlerWritesDifferently() throws IOException {
     databaseUrl = TwinboxTest.createDatabase();
     new JdbcTemplate(TwinboxTest.dataSource(databaseUrl))

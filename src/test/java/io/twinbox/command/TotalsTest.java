@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class TotalsTest extends TotalsTestBase {
@@ -149,6 +152,61 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
+  void thePeriodSaysWhatTheTotalsHaveCovered() throws Exception {
+    row("a", "EUR", "1", "1", "2025-11-03T10:00:00Z");
+    row("a", "EUR", "2", "2", JANUARY);
+    totals(
+        "SELECT DATE(arrived) AS day, SUM(amount) AS total FROM billing.usage -- not @since\nWHERE DATE(arrived) < DATE(@until) GROUP BY 1",
+        "SELECT CAST(arrived AS date) AS day, sum(amount) AS total FROM booking WHERE arrived < :until GROUP BY 1");
+
+    assertThat(reconcile(FROM, UNTIL)).isZero();
+
+    assertThat(out.toString())
+        .contains(
+            "2 groups, from the beginning until 2026-02-01T00:00:00Z, day 2025-11-03 to 2026-01-15");
+  }
+
+  @Test
+  void aStoredResultHasAllTotalsAsDataAndSaysWhoAcceptedWhichDifference() throws Exception {
+    settings.put("twinbox.consumer", "ledger");
+    List.of("CHF", "DKK", "EUR", "GBP", "JPY", "USD")
+        .forEach(currency -> row("a", currency, "1.50", "1.50", JANUARY));
+    row("b", "EUR", "5", "5.01", JANUARY);
+    reconcile(FROM, UNTIL);
+    repair("reconcile-accept --name=revenue");
+    row("c", "USD", "7", null, JANUARY);
+    reconcile(FROM, UNTIL);
+
+    run("reconcile-results", "--json");
+
+    JsonNode result = new ObjectMapper().readTree(out.toString()).get(0);
+    assertThat(result.get("totals").asText())
+        .endsWith("USD total 8.50 in BigQuery, 1.50 in PostgreSQL");
+    JsonNode report = result.get("report");
+    assertThat(report.get("totals").findValuesAsText("postgres"))
+        .containsExactly("1.50", "1.50", "6.51", "1.50", "1.50", "1.50");
+    assertThat(report.get("differences").findValuesAsText("accepted_in"))
+        .containsExactly(report.at("/acceptances/0/repair").asText(), "null");
+    assertThat(report.at("/acceptances/0/reason").asText()).isEqualTo("INC-7");
+    assertThat(report.get("differences_complete").asBoolean()).isTrue();
+    assertThat(report.get("accepted_at").isNull()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sum(amount)", "coalesce(sum(amount), 0)"})
+  void postingsThatAddUpToZeroAreBalanced(String sum) throws Exception {
+    totals(
+        "SELECT 0 AS total",
+        "SELECT %s AS total FROM booking WHERE arrived >= :since".formatted(sum));
+    row("too old", "EUR", null, "0", "2025-01-01T00:00:00Z");
+    assertThat(result(FROM, UNTIL)).isEqualTo("nothing compared");
+
+    row("receivable", "EUR", null, "5", JANUARY);
+    row("revenue", "EUR", null, "-5", JANUARY);
+    assertThat(result(FROM, UNTIL)).isEqualTo("balanced");
+  }
+
+  @Test
   void twoEmptyQueryResultsDoNotCountAsBalanced() throws Exception {
     totals(
         "SELECT SUM(amount) AS total, COUNT(*) AS total_rows FROM billing.usage",
@@ -234,7 +292,7 @@ class TotalsTest extends TotalsTestBase {
     assertThat(out.toString()).contains("Failed: revenue", "the events could not be followed");
     assertThat(metric("reconcile", "failed")).containsExactly("1");
     jdbc.execute("ALTER TABLE out_of_reach RENAME TO produce_reject");
-    assertThat(reconcile(FROM, UNTIL)).isZero();
+    assertThat(reconcile(FROM, UNTIL, "--scheduled")).isZero();
     assertThat(metric("reconcile", "failed")).containsExactly("0");
   }
 

@@ -139,6 +139,7 @@ class ReconcileRoleTest {
             "produce_refuse_copies",
             "produce_refuse_early_start",
             "produce_try_names",
+            "produce_known_attributes",
             "reconcile_unapplied",
             "reconcile_arrival",
             "reconcile_not_received",

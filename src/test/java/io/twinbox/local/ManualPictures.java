@@ -12,16 +12,20 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.TakesScreenshot;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.print.PrintOptions;
 import org.springframework.core.env.Environment;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Takes the manual's pictures from a run of the demo: {@code mvn test -Dtest=ManualPictures}. Its
@@ -32,6 +36,7 @@ class ManualPictures {
   private static final Path DEMO = Path.of("topics/invoices");
   private static final int WIDTH = 1280;
 
+  @TempDir private Path ledger;
   private final int port = FreePort.next();
   private Backends backends;
   private ChromeDriver browser;
@@ -60,6 +65,7 @@ class ManualPictures {
       awaitCount("ledger_entry", 2_000);
       assertThat(reconcile()).isZero();
       wrongAmounts();
+      reports();
       deadLetters();
       consumerInJmx();
     } finally {
@@ -72,7 +78,7 @@ class ManualPictures {
     Map<String, Integer> mistakes = Map.of("INV-43/paid", -100, "INV-89/issued", 250);
     mistakes.forEach((event, amount) -> backends.jdbc.update(change, amount, event));
     assertThat(reconcile()).isOne();
-    open("twinbox", 1_400, "2 of 1,000 differ");
+    open("twinbox", 1_400, "1,000 compared, 2 different");
     save("console-ledger", browser.findElement(By.cssSelector(".twinbox-card:has(table)")));
 
     mistakes.forEach((event, amount) -> backends.jdbc.update(change, -amount, event));
@@ -95,7 +101,7 @@ class ManualPictures {
         ORDER BY type, n
         """);
     awaitCount("inbox_dead", 200);
-    open("twinbox", 1_290, "200 dead letters, 108 held back", "applied by ledger");
+    open("twinbox", 1_420, "200 dead letters, 108 held back", "applied by ledger");
     save("console", browser);
 
     open("twinbox/failures", 770);
@@ -115,10 +121,61 @@ class ManualPictures {
     save("hawtio", browser);
   }
 
+  /** Also prints a balanced month, and one with accepted differences, to target/screenshots. */
+  private void reports() throws IOException {
+    FileSystemUtils.copyRecursively(DEMO, ledger);
+    Files.delete(ledger.resolve("ledger.totals.bigquery.sql"));
+    Files.delete(ledger.resolve("ledger.totals.postgres.sql"));
+    String totals =
+        "SELECT customer_id, CASE WHEN customer_id < 'C-3' THEN 'EUR' WHEN customer_id < 'C-6' THEN 'USD' ELSE 'CHF' END AS currency,"
+            + " SUM(total) AS total FROM %s WHERE %s >= %ssince AND %2$s < %3$suntil GROUP BY 1";
+    Files.writeString(
+        ledger.resolve("revenue.totals.bigquery.sql"),
+        totals.formatted("billing.invoices", "updated_at", "@"));
+    Files.writeString(
+        ledger.resolve("revenue.totals.postgres.sql"),
+        totals.formatted("ledger_entry", "occurred_at", ":"));
+    String[] january = {"reconcile", ledger.toString(), "--from=2026-01-01", "--until=2026-02-01"};
+    twinbox(january);
+    print("balanced", "Balanced.");
+    for (String customers : List.of("C-[12]", "C-[3-9]")) {
+      backends.jdbc.update(
+          "UPDATE ledger_entry SET total = total - 12.5 WHERE event_id IN (SELECT min(event_id) FROM ledger_entry WHERE customer_id ~ ? GROUP BY customer_id < 'C-6')",
+          customers);
+      twinbox(january);
+      twinbox(
+          "reconcile-accept",
+          "--name=revenue",
+          "--yes",
+          "--reason="
+              + (customers.contains("12")
+                  ? "Goodwill credit, FIN-204"
+                  : "Bank fees, booked by hand, FIN-211"));
+    }
+    print("accepted", "were accepted");
+    save("console-report", browser.findElement(By.className("twinbox-report")));
+    backends.jdbc.execute("DELETE FROM reconcile_result WHERE name = 'revenue'");
+  }
+
+  private void print(String name, String text) throws IOException {
+    open(
+        "twinbox/report?number="
+            + backends.jdbc.queryForObject(
+                "SELECT max(id) FROM reconcile_result WHERE name = 'revenue'", Long.class),
+        1_200,
+        text);
+    Files.write(
+        Files.createDirectories(Path.of("target/screenshots")).resolve(name + ".pdf"),
+        Base64.getDecoder().decode(browser.print(new PrintOptions()).getContent()));
+  }
+
   private int reconcile() {
+    return twinbox("reconcile", DEMO.toString(), "--from=2026-01-01");
+  }
+
+  private int twinbox(String... arguments) {
     Environment local = TopicSettings.read(DEMO, new HashMap<>(backends.settings()));
-    return Commands.line(local, TwinboxApplication::run, null)
-        .execute("reconcile", DEMO.toString(), "--from=2026-01-01");
+    return Commands.line(local, TwinboxApplication::run, null).execute(arguments);
   }
 
   private void awaitCount(String table, int rows) {

@@ -52,7 +52,7 @@ class MoneyRecipesTest {
         "sample-rows.sql",
         "INSERT INTO account VALUES ('A', 'pm_a'), ('B', 'pm_b'), ('org/B', 'pm_c')");
     copy("business-tables.sql", "CREATE TABLE account");
-    copy("usage/query.sql", "-cost, dbt_valid_to");
+    copy("usage/query.sql", "AS lacks_cost");
     copy("usage/ledger/handle.camel.yaml", "direct:handle");
     copy("usage/ledger/book.sql", "INSERT INTO usage_entry");
     copy("usage/ledger/charge.sql", "outbox_put");
@@ -131,6 +131,28 @@ class MoneyRecipesTest {
   }
 
   @Test
+  void aRebuiltSnapshotAndAnOvertakenEventChargeNothing() throws IOException {
+    snapshot("U-1,A,2026-01-05,10", "U-2,B,2026-01-05,5", "U-3,B,2026-01-05,1");
+    snapshot("U-1,A,2026-01-05,20", "U-2,B,2026-01-05,5");
+    List<String> before = charges();
+
+    ended.clear();
+    validFrom.clear();
+    snapshot("U-1,A,2026-01-05,20", "U-2,B,2026-01-05,5");
+    run.jdbc.queryForList(
+        "SELECT outbox_put('usage', payload) FROM pubsub_outbox WHERE topic_name = 'usage'");
+    run.awaitAtRest("");
+
+    assertThat(charges()).containsExactlyInAnyOrderElementsOf(before);
+    assertThat(select("customer_id, trim_scale(sum(amount))", "usage_entry GROUP BY customer_id"))
+        .containsExactlyInAnyOrder("A 20", "B 5");
+    snapshot("U-1,A,2026-01-05,23");
+    assertThat(select("customer_id, trim_scale(sum(amount))", "usage_entry GROUP BY customer_id"))
+        .containsExactlyInAnyOrder("A 23", "B 0");
+    assertThat(run.reconcile()).as(run::output).isZero();
+  }
+
+  @Test
   void aVersionWithoutADayOrACostIsRejectedUntilItIsCorrected() throws IOException {
     snapshot("U-1,org/B,2026-01-05,3");
     snapshot("U-1,org/B,2026-01-05,", "U-2,A,,6");
@@ -138,7 +160,7 @@ class MoneyRecipesTest {
     run.jdbc.queryForList("SELECT produce_clear_rejects('usage', 'usage', 'corrected')");
 
     assertThat(select("trim_scale(amount)", "usage_entry"))
-        .containsExactlyInAnyOrder("3", "-3", "4", "6");
+        .containsExactlyInAnyOrder("3", "1", "6");
     assertThat(run.reconcile()).as(run::output).isZero();
   }
 
@@ -170,7 +192,7 @@ class MoneyRecipesTest {
     run.jdbc.queryForList(
         """
         SELECT outbox_put('usage', jsonb_build_object('usage_id', 'U-' || n, 'customer_id', 'A', 'used_on', '2026-01-05',
-                                                      'amount', CASE n % 4 WHEN 0 THEN -0.100001 ELSE 0.333337 END))
+                                                      'changed_at', now(), 'new_amount', CASE n % 4 WHEN 0 THEN -0.100001 ELSE 0.333337 END))
         FROM generate_series(1, 200) AS n
         """);
     run.awaitAtRest("");

@@ -379,14 +379,18 @@ class ConsoleInBrowserTest extends TwinboxTest {
     jdbc.execute(
         "SELECT outbox_put('orders', 'line ' || i, event_key => key) FROM generate_series(1, 2) AS i, unnest(ARRAY['O-1', 'INV-770']) AS key");
     press("Overview");
-    see("The ledger is different from its source", "2026-01-01 until 2026-02-03 02:10 UTC");
-    see(MARKUP + "1,234,567,890,123,456.781,234,567,890,123,456.77−0.01");
+    see(
+        "The ledger is different from its source",
+        "2026-01-01 00:00:00 UTC until 2026-02-03 02:10:00 UTC");
+    see(MARKUP + " · total1,234,567,890,123,456.781,234,567,890,123,456.77−0.01");
     see("2 changed rows were not emitted", "charged in addition");
 
     acceptOneChangeAtATime();
     jdbc.update(record, "balanced", 0, "EUR");
     press("Overview");
-    see("ledger/revenue is balanced", "EUR on both sides1,234,567,890,123,456.78");
+    see(
+        "ledger/revenue is balanced",
+        "EUR · total1,234,567,890,123,456.781,234,567,890,123,456.78none");
   }
 
   private void acceptOneChangeAtATime() {

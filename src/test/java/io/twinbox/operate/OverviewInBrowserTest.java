@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +19,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.print.PrintOptions;
 
 /** Tests the console's overview in a browser. The tests share one process, and change no data. */
 @Tag("slow")
@@ -38,6 +41,13 @@ class OverviewInBrowserTest extends TwinboxTest {
         INSERT INTO twinbox_name VALUES ('topic.name', 'tax', 'orders');
         INSERT INTO reconcile_result (topic_name, consumer, name, scheduled, since, until, result, groups, differing, totals, examples, bytes_billed)
         VALUES ('orders', 'tax', 'vat', true, '2026-01-01Z', '2026-02-01Z', 'different', 1, 1, '[]', '[]', 0);
+        SELECT reconcile_record(jsonb_build_object(
+          'topic_name', 'orders', 'consumer', 'tax', 'name', 'fees', 'scheduled', true, 'since', '2026-01-01Z', 'until', '2026-02-01Z',
+          'result', 'different', 'groups', 900, 'differing', 101, 'differing_amounts', 101, 'bytes_billed', 0, 'findings', ARRAY['a'],
+          'totals', CAST('[{"group": {"currency": "EUR"}, "column": "total", "bigquery": "19332.60", "postgres": "24332.60", "difference": "5000.00"}]' AS jsonb),
+          'examples', jsonb_agg(jsonb_build_object('group', jsonb_build_object('customer', '<b>C-' || n), 'column', 'total', 'postgres', '50', 'difference', '50'))))
+        FROM generate_series(1, 100) AS n;
+        SELECT reconcile_accept('tax', 'fees', 'Goodwill, see INC-9');
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, failures, due_at, reason)
         VALUES ('ledger', 'E-1', 1, 'an invoice', '{}', 10, 10, 'infinity', 'no account');
         SELECT twinbox_pause('dispatch', 'orders', 'INC-7');
@@ -103,6 +113,32 @@ class OverviewInBrowserTest extends TwinboxTest {
 
     assertThat(find(By.linkText("accept them")).getDomAttribute("href"))
         .contains("consumer=tax", "name=vat");
+  }
+
+  @Test
+  void anAcceptedDifferenceHasACardAndAReportThatPrintsWhole() throws IOException {
+    open(1280);
+    WebElement card =
+        find(By.xpath("//div[contains(@class, 'twinbox-card')][contains(., 'tax/fees')]"));
+    assertThat(card.getText())
+        .contains("19,332.60", "24,332.60", "It has the first 5 of 101 differences");
+
+    card.findElement(By.linkText("Report")).click();
+
+    assertThat(find(By.className("twinbox-report")).getText())
+        .containsSubsequence(
+            "accepted, and not corrected",
+            "19,332.60",
+            "24,332.60",
+            "Goodwill, see INC-9",
+            "first 100 of 101",
+            "<b>C-100",
+            "Accepted in repair");
+    byte[] pdf = Base64.getDecoder().decode(browser.print(new PrintOptions()).getContent());
+    Files.write(Files.createDirectories(Path.of("target/screenshots")).resolve("report.pdf"), pdf);
+    assertThat(new String(pdf, StandardCharsets.ISO_8859_1).split("/Type /Page\\s", -1))
+        .as("Pages")
+        .hasSizeBetween(4, 10);
   }
 
   @Test

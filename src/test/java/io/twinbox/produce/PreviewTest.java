@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the command preview as the role twinbox_reconcile, and the limit max-events. */
 @Tag("slow")
@@ -204,6 +206,92 @@ ORDER BY currency
 
     row("next", "x", AT);
     assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("1,000 new events");
+  }
+
+  private void limitAmountsTo(int limit) {
+    set("twinbox.produce.amount-field", "total.net");
+    set("twinbox.produce.max-amount", limit);
+  }
+
+  private void sale(String key, String net, String at) {
+    json(event(key, "{\"total\": {\"net\": %s}}".formatted(net), null, at));
+  }
+
+  @Test
+  void aRunWhoseNewAmountsExceedTheLimitEmitsNothingUntilAnOperatorAllowsIt() {
+    limitAmountsTo(100);
+    sale("known", "100", AT);
+    run();
+    sale("sale", "\"60.005\"", AT);
+    sale("refund", "-4e1", AT);
+
+    assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("adds up to 100.005");
+    String[] advice = lastRun().get("error").toString().split("`(twinbox )?", -1);
+    assertThat(twinbox(advice[1])).isOne();
+    assertThat(err.toString()).contains("produce-allow --amount=200.005");
+    assertThat(twinbox("produce-allow --events=1000 --reason=events --yes")).isZero();
+    assertThatThrownBy(ProduceFixture::run)
+        .rootCause()
+        .hasMessageContaining("max-amount allows 100");
+    assertThat(queued()).hasSize(1);
+
+    assertThat(twinbox(advice[3] + "-amounts --yes")).as("%s", err).isZero();
+    assertThat(twinbox(advice[1])).isZero();
+    run();
+    assertThat(queued()).hasSize(3);
+    sale("next", "101", AT);
+    twinbox(advice[3] + "-amounts --yes");
+    assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("adds up to 101");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "\"12,50\"", "\"NaN\"", "[1]", "1, \"net\": 2", "1 oops"})
+  void anUnreadableAmountStopsTheRunDespiteAnAllowance(String net) {
+    limitAmountsTo(100);
+    sale("fine", "1", AT);
+    sale("odd", net, AT);
+    twinbox("produce-allow --amount=1000000 --yes --reason=" + table);
+
+    assertThatThrownBy(ProduceFixture::run)
+        .rootCause()
+        .hasMessageContaining("total.net is missing or not a number in 1 of");
+    assertThat(queued()).isEmpty();
+  }
+
+  @Test
+  void maxAmountLimitsAWholeBackfill() {
+    limitAmountsTo(100);
+    set("twinbox.produce.from", AT);
+    set("twinbox.produce.until", "2026-03-01T10:00:08Z");
+    set("twinbox.produce.step", "4s");
+    sale("first", "60", AT);
+    sale("second", "60", "2026-03-01T10:00:05Z");
+    Runnable backfill =
+        () -> twinbox.getBean(ProducerTemplate.class).sendBody("direct:produce-backfill", null);
+
+    assertThatThrownBy(backfill::run).rootCause().hasMessageContaining("adds up to 120");
+    assertThat(twinbox("preview --from=%s --until=2026-03-01T10:00:08Z".formatted(AT))).isOne();
+    assertThat(err.toString()).contains("run it with --max-amount=120");
+    limitAmountsTo(120);
+    backfill.run();
+    assertThat(queued()).hasSize(2);
+  }
+
+  @Test
+  void aRowWithOtherAttributesIsAChangedRow() throws IOException {
+    json(
+        event("known", "x", "{\"type\": \"order\"}", AT),
+        event("retried", "x", "{\"traceparent\": \"1\"}", AT));
+    run();
+    json(
+        event("known", "x", "{\"type\": \"refund\"}", AT),
+        event("retried", "x", null, AT),
+        event("new", "x", "{\"type\": \"order\"}", AT),
+        event("new", "x", "{\"type\": \"refund\"}", AT));
+
+    assertThat(preview("").get("changed").asInt()).isEqualTo(2);
+    run();
+    assertThat(lastRun()).containsEntry("rows_changed", 2L).containsEntry("rows_queued", 1L);
   }
 
   @Test

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the alarm against the truth. {@code -Dseeds=1-50} chooses the seeds. */
 @Tag("slow")
@@ -58,6 +59,21 @@ class AlarmTest {
   @MethodSource("seeds")
   void thePathIsRedWhileSomethingIsWrongAndItsAdviceEndsThat(long seed) throws IOException {
     live(seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCustomerWhoIsNeverIdleRaisesOneAlarmAndIsProvedOnceTheTotalsAreByDay(boolean isOvercharged)
+      throws Exception {
+    try (Project project = new Project(root, database, otherDatabase)) {
+      Life life = new Life(project, 1);
+
+      life.liveWithBusyCustomer(isOvercharged);
+
+      assertThat(life.alarms).isOne();
+      assertThat(new Truth(project).wrong).isEmpty();
+      life.alerts.verify(project.root);
+    }
   }
 
   @Test

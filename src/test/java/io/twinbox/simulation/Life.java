@@ -53,7 +53,7 @@ final class Life {
     UNORDERED_SUBSCRIPTION,
     NEW_ADDRESS,
     MOVED_SCHEDULE,
-    UNEXPLAINED_SUM
+    BUSY_CUSTOMER
   }
 
   final Set<Incident> incidents = new TreeSet<>();
@@ -73,7 +73,9 @@ final class Life {
 
   private boolean hasOutage;
 
-  /** A source that gets an order just before each nightly reconcile, or null. */
+  /**
+   * A source that has an applied and an unread order just before each nightly reconcile, or null.
+   */
   private Source busy;
 
   Life(Project project, long seed) {
@@ -86,13 +88,26 @@ final class Life {
   void live() throws Exception {
     addTopic(pick(Project.MONTHLY, Project.MONTHLY, Project.ON_DEMAND));
     addTopic(pick(Project.OFTEN, Project.DAILY, null));
+    pass(92, true);
+  }
+
+  void liveWithBusyCustomer(boolean isOvercharged) throws Exception {
+    addBusyCustomer(isOvercharged);
+    pass(7, false);
+  }
+
+  private void pass(int days, boolean hasIncidents) throws Exception {
     Instant midnight = project.now.truncatedTo(ChronoUnit.DAYS);
     int redDays = 0;
     int patience = 0;
-    for (int day = 0; day < 92; day++) {
+    for (int day = 0; day < days; day++) {
       project.passUntil(midnight.plus(Duration.ofHours(22)));
       work(day);
-      if (redDays == 0 && wrongSince.isEmpty() && day < 88 && random.nextInt(3) == 0) {
+      if (hasIncidents
+          && redDays == 0
+          && wrongSince.isEmpty()
+          && day < 88
+          && random.nextInt(3) == 0) {
         plant();
         // Some operators are away for longer than Pub/Sub, the outbox and reconcile look back.
         patience = pick(0, 0, 0, 1, 1, 3, 3, 3, 9, day < 30 ? 62 : 3);
@@ -103,7 +118,7 @@ final class Life {
       night(midnight.plus(Duration.ofMinutes(4 * 60 + 10)));
       project.passUntil(midnight.plus(Duration.ofHours(6)));
       redDays = check() ? redDays + 1 : 0;
-      if (redDays > patience || (redDays > 0 && day == 91)) {
+      if (redDays > patience || (redDays > 0 && day == days - 1)) {
         repair();
         redDays = 0;
       }
@@ -165,6 +180,7 @@ final class Life {
     if (busy != null) {
       project.place(busy, start.minus(Duration.ofMinutes(10)), "");
       project.passUntil(start.minus(Duration.ofMinutes(5)));
+      project.place(busy, start.minus(Duration.ofMinutes(2)), "");
     }
     project.passUntil(start);
     if (hasOutage) {
@@ -176,7 +192,14 @@ final class Life {
       hasOutage = false;
     }
     project.reconcileIfDue();
-    check();
+    if (!check() && busy != null) {
+      assertThat(
+              project.database.jdbc.queryForList(
+                  "SELECT state FROM reconcile_status() WHERE name IN ('days', 'orders')",
+                  String.class))
+          .as("Totals by day, and those of init, while orders arrive")
+          .allMatch("balanced"::equals);
+    }
   }
 
   private void plant() throws Exception {
@@ -247,7 +270,7 @@ final class Life {
         project.schedule(order, order.at().plus(Duration.ofHours(pick(25, -25, 720))));
         order.source().hasIgnoredSchedule = true;
       }
-      case UNEXPLAINED_SUM -> bookTenfoldIntoBusySum();
+      case BUSY_CUSTOMER -> addBusyCustomer(project.orders.size() % 2 == 0);
       case REMOVED_TOPIC -> removeTopicWithScheduledEvents();
     }
     return true;
@@ -269,7 +292,7 @@ final class Life {
                       .minus(Duration.ofDays(3))
                       .isAfter((Instant) part.settings.get("twinbox.produce.from"));
           case FORGOTTEN_QUERY -> Project.ON_DEMAND.equals(schedule);
-          case RARE_QUERY, OTHER_PUBLISHER, OWN_DATABASE, REMOVED_TOPIC, UNEXPLAINED_SUM -> isFirst;
+          case RARE_QUERY, OTHER_PUBLISHER, OWN_DATABASE, REMOVED_TOPIC, BUSY_CUSTOMER -> isFirst;
           case LOST_EVENT ->
               part instanceof Ledger ledger && (!ledger.hasFilter || ledger.hasTotals());
           case TENFOLD, ENDLESS_TOTALS, FAILURE_BY_HAND ->
@@ -350,24 +373,19 @@ final class Life {
     project.running(Part.class).forEach(it -> it.pod.start());
   }
 
-  /** The first order is right. All later ones are in one sum, which is recent every night. */
-  private void bookTenfoldIntoBusySum() throws Exception {
+  /** The first order has a group of its own. All later ones are in one sum. */
+  private void addBusyCustomer(boolean isOvercharged) throws Exception {
     busy = new Source("busy", "busy", Project.OFTEN, project.now);
     Ledger ledger = new Ledger(name("ledger"), "busy", false, false);
-    int second = project.orders.size() + 1;
-    ledger.files.put(
-        "sum.totals.bigquery.sql",
-        "SELECT LEAST(number, %d) AS number, SUM(10) AS total, MAX(watermark) AS watermark FROM shop.busy GROUP BY 1"
-            .formatted(second));
-    ledger.files.put(
-        "sum.totals.postgres.sql",
-        "SELECT least(order_id, %d) AS number, sum(amount) AS total FROM booking WHERE origin LIKE '%%/busy' GROUP BY 1"
-            .formatted(second));
+    String customer = "LEAST(%s, " + (project.orders.size() + 1) + ")";
+    ledger.sumBy("customers", customer.formatted("number"), customer.formatted("order_id"));
     project.deploy(busy);
     project.deploy(ledger);
     project.place(busy, project.now, "");
     project.passUntil(project.now.plus(Duration.ofMinutes(61)));
-    bookTenfold(ledger);
+    if (isOvercharged) {
+      bookTenfold(ledger);
+    }
   }
 
   private void removeTopicWithScheduledEvents() throws IOException {

@@ -86,6 +86,12 @@ final class OnCall {
       project.deploy(part);
     } else if (advice.contains("twinbox failures")) {
       mendHandler((Ledger) part, advice);
+    } else if (advice.contains("by a business date")) {
+      part.files.keySet().removeIf(it -> it.startsWith("customers."));
+      ((Ledger) part).sumBy("days", "DATE(watermark)", "CAST(ordered_at AS date)");
+      ((Ledger) part).sumBy("orders", "number", "order_id");
+      project.deploy(part);
+      reconcile(part, advice);
     } else if (advice.contains("Add totals")) {
       ((Ledger) part).compareWith(project.sourcesOf(part));
       project.deploy(part);

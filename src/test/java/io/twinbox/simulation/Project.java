@@ -125,8 +125,25 @@ final class Project implements AutoCloseable {
       }
     }
 
+    /** Adds totals of all busy orders. Those by day leave out the last day, as in the manual. */
+    void sumBy(String pair, String inBigQuery, String inPostgres) {
+      boolean isByDay = pair.equals("days");
+      files.put(
+          pair + ".totals.bigquery.sql",
+          "SELECT %s AS name, SUM(10) AS total, MAX(watermark) AS watermark FROM shop.busy %s GROUP BY 1"
+              .formatted(inBigQuery, isByDay ? "WHERE DATE(busy.watermark) < DATE(@until)" : ""));
+      files.put(
+          pair + ".totals.postgres.sql",
+          "SELECT %s AS name, sum(amount) AS total FROM booking WHERE origin LIKE '%%/busy' %s GROUP BY 1"
+              .formatted(inPostgres, isByDay ? "AND ordered_at < CAST(:until AS date)" : ""));
+    }
+
+    boolean sumsByCustomer() {
+      return files.containsKey("customers.totals.postgres.sql");
+    }
+
     boolean hasTotals() {
-      return files.containsKey("sum.totals.postgres.sql");
+      return files.keySet().stream().anyMatch(it -> it.endsWith(".totals.postgres.sql"));
     }
   }
 

@@ -103,6 +103,9 @@ final class Truth {
     if (isUnwatched) {
       wrong.put("nothing would show that %s has lost an event".formatted(ledger.name), false);
     }
+    if (ledger.sumsByCustomer()) {
+      wrong.put("%s has a sum that is never compared".formatted(ledger.name), true);
+    }
     Map<Integer, Integer> booked = new HashMap<>();
     project.database.jdbc.query(
         "SELECT order_id, amount FROM booking WHERE starts_with(origin, ?)",

@@ -149,12 +149,13 @@ final class CsvFile {
       List<CSVRecord> below) {
     List<Integer> filled =
         IntStream.range(0, record.size()).filter(i -> !cell(record, i).isEmpty()).boxed().toList();
-    int first = filled.get(0);
-    Matcher label = TOTAL.matcher(cell(record, first).replaceFirst(" ?:$", ""));
+    int labelAt =
+        filled.stream().filter(i -> label(record, i).matches()).findFirst().orElse(filled.get(0));
+    Matcher label = label(record, labelAt);
     boolean hasLabel = label.matches();
     List<Integer> numbers =
         filled.stream()
-            .skip(hasLabel ? 1 : 0)
+            .filter(i -> !hasLabel || i != labelAt)
             .filter(i -> i < order.size() && order.get(i) != null)
             .toList();
     List<CSVRecord> others = above.isEmpty() ? below : above;
@@ -166,14 +167,14 @@ final class CsvFile {
     boolean lacksValue =
         IntStream.range(0, order.size())
             .filter(i -> order.get(i) != null && !numbers.contains(i))
-            .filter(i -> i != first || isNumeric(order.get(i)))
+            .filter(i -> i != labelAt || isNumeric(order.get(i)))
             .anyMatch(i -> others.stream().noneMatch(other -> cell(other, i).isEmpty()));
     // A spreadsheet writes "Total", "Grand Total", or "ACME Total" below the rows of ACME.
     boolean isUsual =
         hasLabel
             && (label.group(1) == null
                 || label.group(1).equalsIgnoreCase("grand")
-                || label.group(1).equals(cell(Iterables.getLast(others), first)));
+                || label.group(1).equals(cell(Iterables.getLast(others), labelAt)));
     boolean addsUp =
         (!numbers.isEmpty() || record.size() < order.size())
             && Stream.of(others, group)
@@ -187,6 +188,10 @@ final class CsvFile {
           "Remove it if it is a total. Otherwise, save the rows as JSON.");
     }
     return addsUp && (isUsual || (!hasLabel && lacksValue));
+  }
+
+  private static Matcher label(CSVRecord record, int i) {
+    return TOTAL.matcher(cell(record, i).replaceFirst(" ?:$", ""));
   }
 
   private static boolean isNumeric(JsonNode column) {

@@ -15,6 +15,7 @@ public record Balance(
     String name,
     Instant since,
     Instant until,
+    Period period,
     Result result,
     String reason,
     Comparison comparison) {
@@ -37,11 +38,13 @@ public record Balance(
     summary.put("name", name);
     summary.put("since", since.toString());
     summary.put("until", until.toString());
+    summary.put("period", period);
     summary.put("result", result.toString());
     summary.put("reason", reason);
     summary.put("groups", comparison.groups());
-    summary.put("differing", comparison.differing());
-    summary.put("unsettled", comparison.unsettled);
+    summary.put("differing", comparison.counts().differing());
+    summary.put("differing_amounts", comparison.counts().differingAmounts());
+    summary.put("unsettled", comparison.counts().leftOut());
     summary.put("totals", comparison.totals());
     return summary;
   }

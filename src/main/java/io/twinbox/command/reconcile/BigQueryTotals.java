@@ -20,13 +20,15 @@ import org.springframework.core.env.Environment;
 /** The query that sums amounts in BigQuery. The constructor validates it with a dry run. */
 final class BigQueryTotals {
 
+  private final TotalsQuery sql;
   private final QueryJob job;
   private final List<Column> columns;
 
   BigQueryTotals(Path file, Environment settings, Instant since, Instant until, long maxBytes) {
     QueryText text = new QueryText(file, settings);
+    sql = new TotalsQuery(text.toString());
     QueryJobConfiguration.Builder query =
-        QueryJobConfiguration.newBuilder(text.toString())
+        QueryJobConfiguration.newBuilder(sql.withFirstWatermark())
             .addNamedParameter("since", TopicQuery.timestamp(since))
             .addNamedParameter("until", TopicQuery.timestamp(until))
             .setMaximumBytesBilled(maxBytes);
@@ -59,6 +61,10 @@ final class BigQueryTotals {
 
   List<Column> columns() {
     return columns;
+  }
+
+  boolean uses(String parameter) {
+    return sql.uses(parameter);
   }
 
   QueryJob job() {

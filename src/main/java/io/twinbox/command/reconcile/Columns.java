@@ -37,6 +37,7 @@ record Columns(List<String> groups, List<String> totals) {
   static Columns of(TotalsFiles pair, List<Column> expected, List<Column> postgres) {
     Set<String> others = validNames(pair.postgres(), postgres);
     List<Column> compared = new ArrayList<>(expected);
+    compared.removeIf(c -> c.name().equals(TotalsQuery.FIRST_WATERMARK));
     if (!pair.isInPostgres() && !others.contains("watermark")) {
       compared.removeIf(c -> c.name().equals("watermark") && c.type == ValueType.TIMESTAMP);
     }

@@ -4,7 +4,6 @@ import io.twinbox.check.TotalsFiles;
 import io.twinbox.command.reconcile.Columns.Column;
 import io.twinbox.database.SqlResources;
 import io.twinbox.produce.Progress;
-import io.twinbox.produce.StartDate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -12,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,9 @@ import java.util.function.Consumer;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.PGCopyOutputStream;
 import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /**
@@ -37,19 +40,29 @@ public final class Comparison {
   private final Columns columns;
   private final List<Amount> totals = new ArrayList<>();
   private long groups;
-  private long differing;
   private boolean hasAmounts;
+  private boolean hasBookedValues;
+  private Counts counts = new Counts(0, 0, 0, 0, 0, false, null, null, null);
 
-  /** The number of groups whose totals differ while some of their events are still in flight. */
-  public long unsettled;
-
-  /** How many of the unsettled groups no unread row or pending event can explain. */
-  long unexplained;
-
-  boolean hasNaN;
-
-  /** Identifies the groups that differ, and by how much they do. */
-  String hash;
+  /**
+   * The groups that are not equal.
+   *
+   * @param leftOut groups of the period that differ while their newest rows may be in flight
+   * @param earlier groups that the ledger lacks, because they are older than the consumer
+   * @param later groups that the ledger lacks, and that began after the period
+   * @param hash identifies the groups that differ, and by how much they do
+   * @param stuckHash identifies the groups that are left out for the third night, or is null
+   */
+  public record Counts(
+      long differing,
+      long differingAmounts,
+      long leftOut,
+      long earlier,
+      long later,
+      boolean hasNan,
+      String hash,
+      String stuckHash,
+      Timestamp stuckSince) {}
 
   Comparison(NamedParameterJdbcTemplate jdbc, TotalsFiles pair, Columns columns) {
     this.jdbc = jdbc;
@@ -64,28 +77,45 @@ public final class Comparison {
   }
 
   /** Compares the expected and the actual totals, which must already be in twinbox_amount. */
-  void run(Settlement settled) {
+  void run(Settlement settled, Instant until) {
     int currency = columns.groups().indexOf(CURRENCY);
-    jdbc.query(
-        SqlResources.read("sql/reconcile/compare-amounts.sql"),
+    MapSqlParameterSource facts =
         settled
             .facts()
-            .addValue(
-                "has_start_date",
-                StartDate.excludesDaysBefore(pair.expected(), settled.time("origin")))
+            .addValue("period_until", Timestamp.from(until))
             .addValue("pair", pair.name())
-            .addValue(CURRENCY, currency + 1),
+            .addValue(CURRENCY, currency + 1);
+    jdbc.update(
+        "DELETE FROM pg_temp.twinbox_difference WHERE pair = :pair; TRUNCATE pg_temp.twinbox_unequal",
+        facts);
+    jdbc.query(
+        SqlResources.read("sql/reconcile/compare-amounts.sql"),
+        facts,
         (RowCallbackHandler)
             row -> {
               totals.add(amount(row, currency < 0 ? List.of() : List.of(CURRENCY)));
               groups += row.getInt("total") == 0 ? row.getLong("groups") : 0;
               hasAmounts |= row.getBoolean("has_amounts");
-              differing = row.getLong("differing");
-              unsettled = row.getLong("unsettled");
-              unexplained = row.getLong("unexplained");
-              hasNaN = row.getBoolean("has_nan");
-              hash = row.getString("hash");
+              hasBookedValues |= row.getBoolean("has_booked_values");
             });
+    counts =
+        jdbc.queryForObject(
+            SqlResources.read("sql/reconcile/count-groups.sql"),
+            facts,
+            new DataClassRowMapper<>(Counts.class));
+  }
+
+  /** Returns the first and the last value of each grouping column that holds days or months. */
+  Map<String, List<String>> dates() {
+    Map<String, List<String>> dates = new LinkedHashMap<>();
+    for (String column : columns.groups()) {
+      jdbc.query(
+          SqlResources.read("sql/reconcile/dates.sql"),
+          Map.of("column", columns.groups().indexOf(column) + 1),
+          (RowCallbackHandler)
+              row -> dates.put(column, List.of(row.getString(1), row.getString(2))));
+    }
+    return dates;
   }
 
   private long copy(BigQueryTotals bigQuery, Connection connection, Consumer<String> report)
@@ -93,7 +123,7 @@ public final class Comparison {
     PGCopyOutputStream table =
         new PGCopyOutputStream(
             connection.unwrap(PGConnection.class),
-            "COPY pg_temp.twinbox_amount (names, watermark, total, bigquery) FROM STDIN (FORMAT csv)");
+            "COPY pg_temp.twinbox_amount (names, watermark, first_watermark, total, bigquery) FROM STDIN (FORMAT csv)");
     try {
       bigQuery.forEachRow(new Progress(report), row -> write(row, bigQuery.columns(), table));
       return table.endCopy();
@@ -106,11 +136,14 @@ public final class Comparison {
 
   private void write(Object[] row, List<Column> columns, OutputStream table) {
     Object watermark = "";
+    Object first = "";
     StringJoiner names = new StringJoiner(",", "\"{", "}\"");
     List<Object> totals = new ArrayList<>();
     for (int i = 0; i < row.length; i++) {
       if (columns.get(i).isTotal()) {
         totals.add(row[i] == null ? "" : row[i]);
+      } else if (columns.get(i).name().equals(TotalsQuery.FIRST_WATERMARK)) {
+        first = row[i] == null || groupColumns().contains("watermark") ? "" : row[i];
       } else if (!groupColumns().contains(columns.get(i).name())) {
         watermark = row[i] == null ? "" : row[i];
       } else if (row[i] instanceof String name) {
@@ -121,7 +154,7 @@ public final class Comparison {
     }
     try {
       for (int i = 0; i < totals.size(); i++) {
-        String line = names + "," + watermark + "," + i + "," + totals.get(i) + "\n";
+        String line = names + "," + watermark + "," + first + "," + i + "," + totals.get(i) + "\n";
         table.write(line.getBytes(StandardCharsets.UTF_8));
       }
     } catch (IOException e) {
@@ -145,6 +178,10 @@ public final class Comparison {
 
   /** Streams up to {@code limit} differences, sorted by their grouping columns. */
   public void forEachDifference(long limit, Consumer<Amount> difference) {
+    forEach(false, limit, difference);
+  }
+
+  private void forEach(boolean isLeftOut, long limit, Consumer<Amount> difference) {
     if (totals.isEmpty()) {
       // This comparison has not run, so the table can only have rows of an earlier one.
       return;
@@ -158,7 +195,7 @@ public final class Comparison {
                   try {
                     jdbc.query(
                         SqlResources.read("sql/reconcile/differences.sql"),
-                        Map.of("pair", pair.name(), "limit", limit),
+                        Map.of("pair", pair.name(), "is_left_out", isLeftOut, "limit", limit),
                         (RowCallbackHandler)
                             row -> difference.accept(amount(row, columns.groups())));
                   } finally {
@@ -171,6 +208,12 @@ public final class Comparison {
   public List<Amount> firstDifferences(long limit) {
     List<Amount> first = new ArrayList<>();
     forEachDifference(limit, first::add);
+    return first;
+  }
+
+  public List<Amount> firstLeftOut(long limit) {
+    List<Amount> first = new ArrayList<>();
+    forEach(true, limit, first::add);
     return first;
   }
 
@@ -187,12 +230,16 @@ public final class Comparison {
     return groups;
   }
 
-  public long differing() {
-    return differing;
+  public Counts counts() {
+    return counts;
   }
 
   /** Whether any total is non-zero. If all are zero, the queries may have found no rows. */
   boolean hasAmounts() {
     return hasAmounts;
+  }
+
+  boolean hasBookedValues() {
+    return hasBookedValues;
   }
 }

@@ -16,7 +16,10 @@ import java.sql.Types;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -31,10 +34,16 @@ final class PostgresTotals {
   /** Matches :since, :until, and jsonb's operator {@code ?}, which JDBC needs as {@code ??}. */
   private static final Pattern MARK = Pattern.compile("(?U)(?<!:):(since|until)\\b|\\?\\??");
 
+  private static final String EMPTY_AGGREGATE =
+      """
+      strict $.** ? (@."Node Type" == "Aggregate").Plans[*] ? (@."Actual Rows" == 0 && @."Actual Loops" > 0)
+      """;
+
   private final Path file;
   private final JdbcOperations jdbc;
   private final String subquery;
   private final List<Object> values = new ArrayList<>();
+  private final Set<String> parameters = new HashSet<>();
   private final List<Column> columns;
 
   PostgresTotals(Path file, NamedParameterJdbcTemplate jdbc, Instant since, Instant until) {
@@ -47,6 +56,7 @@ final class PostgresTotals {
       int shift = sql.length() - length;
       sql.replace(mark.start() + shift, mark.end() + shift, mark.group(1) == null ? "??" : "?");
       if (mark.group(1) != null) {
+        parameters.add("@" + mark.group(1).toUpperCase(Locale.ROOT));
         values.add((mark.group(1).equals("since") ? since : until).atOffset(ZoneOffset.UTC));
       }
     }
@@ -78,6 +88,25 @@ final class PostgresTotals {
 
   boolean hasSpan() {
     return !values.isEmpty();
+  }
+
+  /** Takes the name as BigQuery writes it, such as {@link Token#SINCE}. */
+  boolean uses(String parameter) {
+    return parameters.contains(parameter);
+  }
+
+  /**
+   * Runs the query again, and returns whether each of its aggregates had rows. That tells postings
+   * which add up to zero from a count of nothing.
+   */
+  boolean sumsRows() {
+    String explain = "EXPLAIN (ANALYZE, TIMING OFF, FORMAT JSON) SELECT * FROM " + subquery;
+    String plan = explained(() -> jdbc.queryForObject(explain, String.class, values.toArray()));
+    return !jdbc.queryForObject(
+        "SELECT jsonb_path_exists(CAST(? AS jsonb), CAST(? AS jsonpath))",
+        Boolean.class,
+        plan,
+        EMPTY_AGGREGATE);
   }
 
   /** Runs the query, and saves its sums in the column {@code side} of the table twinbox_amount. */

@@ -48,7 +48,12 @@ public final class TotalsCheck {
           new BigQueryTotals(
                   pair.expected(), bigQuery, Instant.EPOCH, Instant.now(), Long.MAX_VALUE)
               .columns();
-      Columns.of(pair, columns, postgres == null ? columns : postgres);
+      Columns.of(
+          pair,
+          columns,
+          postgres == null
+              ? columns.stream().filter(c -> !c.name().equals(TotalsQuery.FIRST_WATERMARK)).toList()
+              : postgres);
     } catch (IllegalStateException e) {
       if (e instanceof LocalLimitException) {
         note.accept(e.getMessage() + ", so these totals are not checked");

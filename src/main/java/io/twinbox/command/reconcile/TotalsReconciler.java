@@ -1,6 +1,7 @@
 package io.twinbox.command.reconcile;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Comparators;
 import io.twinbox.check.TotalsFiles;
 import io.twinbox.command.reconcile.Balance.Result;
 import io.twinbox.config.TopicSettings;
@@ -11,14 +12,20 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.produce.QueryJob;
+import io.twinbox.produce.query.Token;
 import java.sql.Connection;
+import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -31,26 +38,38 @@ public final class TotalsReconciler {
 
   private static final String QUERY_LIMIT = "twinbox.produce.max-bytes-billed";
   private static final String DAILY_LIMIT = "twinbox.produce.max-bytes-billed-per-day";
-  private static final int RECORDED_DIFFERENCES = 10;
+  private static final int RECORDED_DIFFERENCES = 100;
   private static final String WAS_BALANCED = SqlResources.read("sql/reconcile/was-balanced.sql");
-  private static final String RECORDED_AS_IS =
-      "SELECT result = :result FROM reconcile_result WHERE consumer = :consumer AND name = :name ORDER BY checked_at DESC LIMIT 1";
+  private static final String ENDS_NO_ALARM = SqlResources.read("sql/reconcile/ends-no-alarm.sql");
   private static final String HELD_BACK =
       "The query with the source %s runs more rarely than this topic gets other events. The totals differ, either by its unread rows or by wrong amounts. To find out, look at those rows with preview, run the query if they may be billed, and reconcile again. To prevent this, run it every day, or move it to a topic of its own. That is a rename: follow docs/reconcile.md#a-frequent-and-a-rare-query, or its old rows are billed again.";
-  private static final String UNEXPLAINED =
-      "Recently changed groups that differ, although no unread row or pending event explains it: %,d. To list them, run reconcile again after the query's lookback has passed. If every load renews the table's load times, follow docs/query-recipes.md#keep-the-load-time.";
+  private static final String LEFT_OUT =
+      "Groups that differ, and were left out because their newest rows may still be in flight: %,d. Run reconcile again later.";
+  private static final String STUCK =
+      "The same group has been left out for three nights, because it differs and keeps getting new rows. Group the totals by a business date too (docs/reconcile.md#totals-by-business-date).";
 
   private final Environment settings;
   private final NamedParameterJdbcTemplate jdbc;
   private final Consumer<String> report;
   private final Settlement settled;
+  private final boolean isDeployed;
   private final Instant since;
   private Instant until;
+  private Period period;
   private long bytesBilled;
 
-  /** Creates temporary tables for the results, which last until {@code inbox} is closed. */
+  /**
+   * Creates temporary tables for the results, which last until {@code inbox} is closed.
+   *
+   * @param isDeployed whether the service itself makes this run, with its own files
+   */
   public TotalsReconciler(
-      Environment settings, Connection inbox, Settlement settled, Consumer<String> report) {
+      Environment settings,
+      Connection inbox,
+      Settlement settled,
+      boolean isDeployed,
+      Consumer<String> report) {
+    this.isDeployed = isDeployed;
     this.settings = settings;
     this.jdbc = jdbc(inbox);
     this.settled = settled;
@@ -100,20 +119,15 @@ public final class TotalsReconciler {
    * @param end the end of the time range, or null to compare as far as events have been processed
    * @param followError why the earlier check of the individual events failed, or null
    * @param lacksEvents whether that check has found events that are lost or were never emitted
-   * @param isDeployed whether the pair is known to be the deployed one, as in the service's own run
    */
   public Balance compare(
-      TotalsFiles pair,
-      Instant end,
-      String followError,
-      boolean lacksEvents,
-      boolean scheduled,
-      boolean isDeployed)
+      TotalsFiles pair, Instant end, String followError, boolean lacksEvents, boolean scheduled)
       throws InterruptedException {
     Instant settledAt = settled.time(pair.isInPostgres() ? "settled_in_postgres" : "settled");
     boolean endsWhereSettled = end == null && settledAt.isAfter(since);
     Instant now = settled.time("now").truncatedTo(ChronoUnit.SECONDS);
     until = endsWhereSettled ? settledAt : Objects.requireNonNullElse(end, now);
+    period = null;
     Instant ahead = settled.time("ahead");
     boolean isOnTime = end == null && !settled.is("is_behind");
     boolean isHeldBack =
@@ -137,26 +151,38 @@ public final class TotalsReconciler {
         balance = balance(pair, Result.NOT_FINAL, reason, balance.comparison());
       }
     } catch (RuntimeException e) {
+      period = null;
       Comparison nothing = new Comparison(jdbc, pair, Columns.of(List.of()));
       balance = balance(pair, Result.FAILED, describe(e), nothing);
     }
+    Comparison.Counts counts = balance.comparison().counts();
     record(
         balance,
         scheduled,
         isDeployed ? null : Folders.totalsHash(pair.folder(), pair.name()),
         switch (balance.result()) {
-          case DIFFERENT -> Map.of("findings", List.of(since + " " + balance.comparison().hash));
+          // An accepted difference must not hide a group that stays left out.
+          case DIFFERENT ->
+              Map.of(
+                  "findings",
+                  Stream.concat(
+                          Stream.of(since + " " + counts.hash()),
+                          Stream.ofNullable(counts.stuckHash()))
+                      .toList());
           case NOTHING_COMPARED ->
-              nothingCompared(settled.is("has_applied") && !is(balance, WAS_BALANCED));
-          // If no row of the time range has been due yet, excuse the run, so it raises no alarm.
-          case NOT_FINAL -> Map.of("is_excused", isOnTime && !endsWhereSettled && !isHeldBack);
+              nothingCompared(
+                  settled.is("has_applied") && !ask(WAS_BALANCED, balance, Boolean.class));
+          // It is no reason for an alarm if no row has been due yet, or if some groups have to wait
+          // for a later run.
+          case NOT_FINAL ->
+              Map.of(
+                  "is_excused",
+                  isOnTime
+                      && !isHeldBack
+                      && counts.stuckHash() == null
+                      && (!endsWhereSettled || counts.leftOut() + counts.later() > 0));
           default -> Map.of();
         });
-    if (!isDeployed && !is(balance, RECORDED_AS_IS)) {
-      report.accept(
-          "The totals named %s are not the deployed ones, so this result ends no alarm."
-              .formatted(pair.name()));
-    }
     return balance;
   }
 
@@ -173,14 +199,14 @@ public final class TotalsReconciler {
       throws InterruptedException {
     if (settledAt.isAfter(since)) {
       Balance early = compare(pair, settledAt, false);
-      if (early.comparison().differing() > 0) {
+      if (early.comparison().counts().differing() > 0) {
         return early;
       }
     }
     until = ahead;
     Balance whole = compare(pair, ahead, false);
     String reason = HELD_BACK.formatted(settled.facts().getValue("rare_query"));
-    return whole.comparison().differing() + whole.comparison().unsettled == 0
+    return whole.comparison().counts().differing() + whole.comparison().counts().leftOut() == 0
         ? whole
         : balance(pair, Result.NOT_FINAL, reason, whole.comparison());
   }
@@ -193,7 +219,12 @@ public final class TotalsReconciler {
         new Comparison(
             jdbc, new TotalsFiles(TopicSettings.folder(settings), "", true), Columns.of(List.of()));
     if (!name.isEmpty()) {
-      record(new Balance(name, "", since, end, result, reason, nothing), scheduled, null, columns);
+      record(
+          new Balance(
+              name, "", since, end, new Period(since, end, Map.of(), 0), result, reason, nothing),
+          scheduled,
+          null,
+          columns);
     }
   }
 
@@ -214,11 +245,13 @@ public final class TotalsReconciler {
     PostgresTotals booked = new PostgresTotals(pair.postgres(), jdbc, since, until);
     boolean isSettled = !until.isAfter(settledAt);
     Comparison amounts;
+    Predicate<String> isUsed = booked::uses;
     if (pair.isInPostgres()) {
       PostgresTotals expected = new PostgresTotals(pair.expected(), jdbc, since, until);
       Columns columns = Columns.of(pair, expected.columns(), booked.columns());
       amounts = new Comparison(jdbc, pair, columns);
       load(columns, Map.of("bigquery", expected, "postgres", booked));
+      isUsed = isUsed.or(expected::uses);
       isSettled &= expected.hasSpan() || settled.is("is_quiet");
     } else {
       BigQueryTotals expected =
@@ -230,45 +263,70 @@ public final class TotalsReconciler {
       load(columns, Map.of("postgres", booked));
       run(expected.job());
       amounts.copy(expected, report);
+      isUsed = isUsed.or(expected::uses);
     }
-    amounts.run(settled);
-    return judge(pair, amounts, isSettled, isBehind);
+    amounts.run(settled, until);
+    Instant start =
+        amounts.counts().earlier() > 0
+            ? Comparators.min(since, settled.time("consumer_origin"))
+            : null;
+    period =
+        new Period(
+            isUsed.test(Token.SINCE) ? since : start,
+            isUsed.test(Token.UNTIL) ? until : settled.time("now").truncatedTo(ChronoUnit.SECONDS),
+            amounts.dates(),
+            amounts.counts().later());
+    boolean hasRows =
+        amounts.hasAmounts() || (amounts.hasBookedValues() && readOnly(booked::sumsRows));
+    return judge(pair, amounts, hasRows, isSettled, isBehind);
   }
 
   /** Runs the totals queries in one read-only transaction, so that they see the same data. */
   private void load(Columns columns, Map<String, PostgresTotals> sides) {
     jdbc.getJdbcOperations().execute("TRUNCATE pg_temp.twinbox_amount");
+    readOnly(() -> {
+      sides.forEach((side, statement) -> statement.load(columns, side));
+      return true;
+    });
+  }
+
+  private boolean readOnly(BooleanSupplier work) {
     jdbc.getJdbcOperations().execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
     try {
-      sides.forEach((side, statement) -> statement.load(columns, side));
+      return work.getAsBoolean();
     } finally {
       jdbc.getJdbcOperations().execute("COMMIT");
     }
   }
 
-  private Balance judge(TotalsFiles pair, Comparison amounts, boolean isSettled, boolean isBehind) {
-    boolean differs = amounts.differing() > 0;
+  private Balance judge(
+      TotalsFiles pair, Comparison amounts, boolean hasRows, boolean isSettled, boolean isBehind) {
+    Comparison.Counts counts = amounts.counts();
     // Trust matching totals even for a recent time range, provided that no events are in flight. If
     // `produce` had not read all source rows yet, the totals would differ.
-    boolean isFinal = isSettled || (settled.is("is_idle") && !differs && amounts.unsettled == 0);
-    if (amounts.hasNaN) {
+    boolean isFinal =
+        isSettled || (settled.is("is_idle") && counts.differing() + counts.leftOut() == 0);
+    String stuck = counts.stuckHash() == null ? null : STUCK;
+    if (counts.hasNan()) {
       String reason = "An amount is NaN or infinite, and was left out of its group. Correct it.";
       return balance(pair, Result.DIFFERENT, reason, amounts);
-    } else if (isFinal && differs) {
+    } else if (isFinal && counts.differing() > 0) {
       long events = settled.count("stuck");
-      String stuck =
+      String failing =
           "%,d %s failing, held back or dead, which may explain the difference. Run the command failures to see why."
               .formatted(events, events == 1 ? "event is" : "events are");
-      return balance(pair, Result.DIFFERENT, events > 0 ? stuck : null, amounts);
-    } else if (amounts.unexplained > 0 && isFinal) {
-      return balance(pair, Result.NOT_FINAL, UNEXPLAINED.formatted(amounts.unexplained), amounts);
-    } else if (!isFinal || isBehind || (amounts.unsettled > 0 && !amounts.hasAmounts())) {
+      return balance(pair, Result.DIFFERENT, events > 0 ? failing : stuck, amounts);
+    } else if (!isFinal || isBehind || (counts.later() > 0 && !hasRows)) {
       return balance(pair, Result.NOT_FINAL, (String) settled.facts().getValue("cause"), amounts);
+    } else if (counts.leftOut() > 0) {
+      return balance(
+          pair,
+          Result.NOT_FINAL,
+          stuck == null ? LEFT_OUT.formatted(counts.leftOut()) : stuck,
+          amounts);
     }
-    String leftOut =
-        "Groups that are not final yet were left out: %,d.".formatted(amounts.unsettled);
-    return amounts.hasAmounts()
-        ? balance(pair, Result.BALANCED, amounts.unsettled > 0 ? leftOut : null, amounts)
+    return hasRows
+        ? balance(pair, Result.BALANCED, null, amounts)
         : balance(
             pair,
             Result.NOTHING_COMPARED,
@@ -278,12 +336,13 @@ public final class TotalsReconciler {
 
   private Balance balance(TotalsFiles pair, Result result, String reason, Comparison comparison) {
     String consumer = settings.getRequiredProperty("twinbox.consumer");
-    return new Balance(consumer, pair.name(), since, until, result, reason, comparison);
+    Period covered = period == null ? new Period(since, until, Map.of(), 0) : period;
+    return new Balance(consumer, pair.name(), since, until, covered, result, reason, comparison);
   }
 
-  private boolean is(Balance balance, String sql) {
+  private <T> T ask(String sql, Balance balance, Class<T> type) {
     MapSqlParameterSource row = new MapSqlParameterSource(balance.summary());
-    return jdbc.queryForObject(sql, row.addValue("consumer", balance.consumer()), Boolean.class);
+    return jdbc.queryForObject(sql, row.addValue("consumer", balance.consumer()), type);
   }
 
   private void record(
@@ -295,12 +354,22 @@ public final class TotalsReconciler {
     row.put("consumer", balance.consumer());
     row.put("scheduled", scheduled);
     row.put("hash", hash);
-    row.put("examples", balance.comparison().firstDifferences(RECORDED_DIFFERENCES));
+    row.put("is_deployed", isDeployed);
+    Comparison amounts = balance.comparison();
+    row.put("examples", amounts.firstDifferences(RECORDED_DIFFERENCES));
+    row.put("left_out", amounts.firstLeftOut(RECORDED_DIFFERENCES));
+    Timestamp stuckSince = amounts.counts().stuckSince();
+    row.put("stuck_since", stuckSince == null ? null : stuckSince.toInstant().toString());
     row.put("origin", settled.time("origin").toString());
     row.put("bytes_billed", bytesBilled);
     jdbc.queryForList(
-        "SELECT reconcile_record(CAST(:row AS jsonb))",
-        Map.of("row", new ObjectMapper().valueToTree(row).toString()));
+        SqlResources.read("sql/reconcile/record.sql"),
+        Map.of(
+            "row",
+            new ObjectMapper().valueToTree(row).toString(),
+            "has_groups",
+            !amounts.totals().isEmpty()));
+    Optional.ofNullable(ask(ENDS_NO_ALARM, balance, String.class)).ifPresent(report);
     bytesBilled = 0;
   }
 

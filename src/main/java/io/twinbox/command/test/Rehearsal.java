@@ -169,7 +169,10 @@ public final class Rehearsal {
           ": " + e.getMessage());
     }
     if (before.equals(after) && after.rejection == null) {
-      return Differences.NONE;
+      // With ON CONFLICT DO NOTHING, an applied event shows nothing of what a handler would book.
+      return after.tables.isEmpty()
+          ? skip("Skipped, because neither handler writes anything for them now", event, "")
+          : Differences.NONE;
     }
     if (before.rejection != null && after.rejection != null) {
       return skip("Rejected by both handlers", event, ": " + after.rejection);

@@ -115,6 +115,8 @@ class CsvFileTest {
           order_id,at,amount,quantity~A,2026-01-01,1249.24,1~Total,,1249.24, => A => :3: this line is a total
           at;order_id;amount~2026-01-01;A;1,5~Subtotal;;1,5~2026-01-01;B;2~Summe:;;3,5~~ => A B => :5: this line
           order_id,amount~A,1.50~B,2~TOTAL,3.50 => A B => :4: this line is a total
+          amount,order_id~1.50,A~2,B~3.50,Total => A B => :4: this line is a total
+          at,amount,order_id~2026-01-01,5,A~,5,A Total~2026-01-01,3,B~,8,Summe => A B => :5: this line is a total
           quantity,order_id,amount~1,A,2~Total => A => :3: this line is a total
           order_id,amount~A,1.50~B,2~,3.50 => A B => :4: this line is a total
           at,order_id,amount~2026-01-01,A,5~,A Total,5~2026-01-01,B,3~,Grand Total,8 => A B => :3: this line
