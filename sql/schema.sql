@@ -501,6 +501,15 @@ CREATE TABLE twinbox_database (
   CONSTRAINT twinbox_database_one_row CHECK (id)
 );
 
+-- What a dry run on the command line has shown, by a hash of the command and its user. The same command with --yes changes
+-- nothing else.
+CREATE TABLE twinbox_dry_run (
+  command bytea NOT NULL,
+  at timestamptz NOT NULL DEFAULT now(),
+  repair text NOT NULL,
+  CONSTRAINT twinbox_dry_run_pkey PRIMARY KEY (command)
+);
+
 -- The keys of erased events for consumers with their own twinbox.consume.key. They cannot be computed once the payload is
 -- gone.
 CREATE TABLE twinbox_erased (
@@ -528,6 +537,9 @@ CREATE TABLE twinbox_pause (
   paused_at timestamptz NOT NULL DEFAULT now(),
   who text NOT NULL DEFAULT concat_ws('/'::text, SESSION_USER, NULLIF(current_setting('application_name'::text), ''::text)),
   reason text NOT NULL,
+  -- If there have been several pauses at once, those that remain: [{"who": "ann", "reason": "INC-7"}]. The columns who and
+  -- reason then describe them all.
+  pauses jsonb,
   CONSTRAINT twinbox_pause_pkey PRIMARY KEY (part, name),
   CONSTRAINT twinbox_pause_part CHECK (part = ANY (ARRAY['consume'::text, 'dispatch'::text, 'produce'::text]))
 );
@@ -843,10 +855,12 @@ WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 
                   OFFSET 0);
 
 -- Lists the events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same
--- group_id failed in the same way, so an operator can repair them together.
+-- group_id failed in the same way, so an operator can repair them together. A failure that joins its group later has a
+-- higher mark.
 CREATE VIEW twinbox_failure AS
 SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL, partly_done), error_kind) & 281474976710655) AS group_id,
-       part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done
+       part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done,
+       CASE WHEN (part, state) = ('inbox', 'dead') THEN CAST(1000000 * extract(EPOCH FROM last_at) AS bigint) ELSE place END AS mark
 FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END AS state, m.call_state,
              CAST(id AS text) AS id, id AS place, l.idempotency_key AS key, l.ordering_key, l.attempts, l.reason AS error,
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
@@ -1086,7 +1100,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- inbox_find(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS TABLE(id bigint, name text)
 --   Finds a consumer's stored messages from a comma-separated list of ids, which may include ids of groups of failures. A
 --   numeric row id also finds another consumer's message. Entries without a match are returned with a NULL id.
---   Defined in V20, V28, V67.
+--   Defined in V20, V28, V67, V74.
 
 -- inbox_has_applied(its_consumer text, before timestamptz) RETURNS boolean
 --   Returns whether a consumer had applied any message before the given time. Ignores inbox entries for discarded or erased
@@ -1245,7 +1259,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_find(topic text, source text, ids text) RETURNS TABLE(id uuid, name text)
 --   Finds events by a comma-separated list of ids, event keys or failure group ids. An entry that matches nothing is
 --   returned with a NULL id.
---   Defined in V20, V28, V67.
+--   Defined in V20, V28, V67, V74.
 
 -- outbox_is_postponed(due_at timestamptz) RETURNS boolean
 --   Returns whether an event's next attempt is further ahead than the longest retry delay, which suggests that the clock was
@@ -1464,7 +1478,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- reconcile_accept(its_consumer text, its_name text, why text) RETURNS bigint
 --   Records that an operator accepts what `reconcile` has found in a pair of totals or, with an empty name, in a folder's
 --   events. Nothing is corrected.
---   Defined in V40, V57.
+--   Defined in V40, V57, V74.
 
 -- reconcile_arrival(its_consumer text, key_parts text, event uuid) RETURNS timestamptz
 --   Returns the time at which a consumer with a custom message key (twinbox.consume.key) applied or last attempted an event.
@@ -1611,7 +1625,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- twinbox_error_kind(error text) RETURNS bigint
 --   Hashes an error message without its ids and times, so that similar failures fall into one group. The patterns must match
 --   the wording of Twinbox's errors (see ErrorProtocolTest).
---   Defined in V20, V51, V54.
+--   Defined in V20, V51, V54, V74.
 
 -- twinbox_event_name(event uuid, stored bigint, OUT event_key text, OUT type text) RETURNS record
 --   Returns the event key and the attribute "type" of an event or a stored message. The type is NULL unless
@@ -1628,10 +1642,20 @@ WHERE seen_at > now() - interval '30 seconds';
 --   keys.
 --   Defined in V67.
 
+-- twinbox_group(given text) RETURNS SETOF twinbox_failure
+--   Returns the members of a group of failures. An id from a listing ends with their number and their highest mark, and
+--   selects no later failures.
+--   Defined in V74.
+
 -- twinbox_has_run(side text, its_name text) RETURNS boolean
 --   Returns whether a consumer (side "inbox") or a topic (side "outbox") has run in this database. Looks for its rows,
 --   because every Twinbox database has both the inbox and the outbox tables, even if it uses only one side.
 --   Defined in V38, V47.
+
+-- twinbox_held_back_with(wanted text) RETURNS TABLE(part text, name text, ordering_key text)
+--   Returns the ordering keys that hold back a message or an event with the wanted id or text, so that a search finds the
+--   failure in its way.
+--   Defined in V74.
 
 -- twinbox_hold_pause(consumer text) RETURNS SETOF twinbox_pause_status
 --   Returns the consumer's pause status, and prevents anyone from resuming the consumer until this transaction ends.
@@ -1640,8 +1664,8 @@ WHERE seen_at > now() - interval '30 seconds';
 -- twinbox_ids(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS text[]
 --   Splits an operator's list of ids, but keeps a line whole if it is a known key. Fails if a key would be split into ids
 --   that select something else. A line such as "ACME, Inc." may also be the key of an event that does not exist, so it is a
---   list only if all of its parts are known.
---   Defined in V67, V68, V69.
+--   list only if all of its parts are known. For a repair that cannot be undone, the same holds without the space.
+--   Defined in V67, V68, V69, V74.
 
 -- twinbox_is_held(its_consumer text) RETURNS boolean
 --   Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has
@@ -1659,13 +1683,18 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V17.
 
 -- twinbox_pause(its_part text, its_name text, why text) RETURNS SETOF twinbox_pause_status
---   Pauses consume for a consumer, or dispatch or produce for a topic. An earlier pause stays as it is.
---   Defined in V36, V58, V67.
+--   Pauses consume for a consumer, or dispatch or produce for a topic. The reason is the pause's name. An earlier pause
+--   stays as it is.
+--   Defined in V36, V58, V67, V74.
 
 -- twinbox_pause_name(part text, name text, topic text, consumer text) RETURNS text
 --   Returns the name of the consumer or topic to pause or resume. Fails for an unknown name, because a misspelled name would
 --   pause nothing.
 --   Defined in V36, V46.
+
+-- twinbox_pauses_of(p twinbox_pause) RETURNS jsonb
+--   Returns who has paused a consumer or a topic, and why, with an element for each pause.
+--   Defined in V74.
 
 -- twinbox_plain_keys(topic text, its_consumer text, ids text[], sources text[], keys text[]) RETURNS TABLE(id text, event_key text)
 --   Returns those listed events whose key can mean nothing else, which saves asking twinbox_readings once for each consumer.
@@ -1686,7 +1715,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_read_in_any_source(topic text, its_consumer text, key_parts text, ids text[]) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   Finds a topic's events by their event keys, whatever their source, and even if their keys are no longer stored.
---   Defined in V62.
+--   Defined in V62, V74.
 
 -- twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
 --   Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message's
@@ -1718,9 +1747,12 @@ WHERE seen_at > now() - interval '30 seconds';
 --   messages.
 --   Defined in V28.
 
+-- twinbox_resume(its_part text, its_name text, its_pause text, why text) RETURNS bigint
+--   Ends the pause that has the given reason, and no other. If that is NULL, it ends a single pause, and refuses several.
+--   Returns 0 if there was none.
 -- twinbox_resume(its_part text, its_name text, why text) RETURNS bigint
---   Ends a pause. Returns 0 if there was none.
---   Defined in V36.
+--   Ends a single pause, and refuses several.
+--   Defined in V36, V74.
 
 -- twinbox_retire(its_name text, why text) RETURNS bigint
 --   Stops watching a consumer, or a query named TOPIC/SOURCE, until it runs again. Inbox keys, names and watermarks stay, so
@@ -1731,6 +1763,10 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the PostgreSQL server's system identifier and WAL timeline. Each is NULL if a managed service denies access to
 --   it.
 --   Defined in V41.
+
+-- twinbox_set_pauses(its_part text, its_name text, its_pauses jsonb) RETURNS void
+--   Replaces the pauses of a consumer or a topic that stays paused.
+--   Defined in V74.
 
 -- twinbox_spell_keys(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[], keys text[]) RETURNS TABLE(id text, spelled text)
 --   Returns what a listing shows for each event key, so that every command selects the listed event: the key, the key with a
@@ -1746,7 +1782,12 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Splits a list of ids at commas and line breaks. Ids that Twinbox has made may also be separated by spaces or semicolons,
 --   and numbers may have quotes or brackets. If there are no ids, as in ",", it returns the text itself, because callers
 --   treat an empty result as "select everything".
---   Defined in V20, V67.
+--   Defined in V20, V67, V74.
+
+-- twinbox_swap_dry_run(its_command text, its_repair text) RETURNS text
+--   Returns what this user's last dry run of a command has shown within a day, or NULL. Remembers the given repair instead,
+--   unless that is NULL.
+--   Defined in V74.
 
 -- twinbox_tables() RETURNS text
 --   Returns the OIDs of the database and its inbox table. Restoring a dump changes them, which reveals the restore.
@@ -1770,7 +1811,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V20.
 
 -- twinbox_versions(action text, ids text[]) RETURNS text[]
---   Locks what a repair would change, and returns a hash of each part's state. The console commits only the parts whose hash
---   is that of the dry run. An automatic retry that fails in the same way leaves the hash as it is, unless the operator says
+--   Locks what a repair would change, and returns a hash of each part's state. A commit changes only the parts whose hash is
+--   that of the dry run. An automatic retry that fails in the same way leaves the hash as it is, unless the operator says
 --   that no attempt has had an effect.
---   Defined in V67, V68.
+--   Defined in V67, V68, V74.

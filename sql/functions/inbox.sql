@@ -266,8 +266,8 @@ AS $$
     UNION
     SELECT given, f.place
     FROM twinbox_split(ids) AS given
-    JOIN twinbox_failure AS f ON f.group_id = given
-    WHERE strpos(ids, 'group-') > 0 AND part = 'inbox' AND its_consumer IN (f.name, '')
+    CROSS JOIN twinbox_group(given) AS f
+    WHERE strpos(ids, 'group-') > 0 AND starts_with(given, 'group-') AND part = 'inbox' AND its_consumer IN (f.name, '')
   )
   SELECT DISTINCT stored, coalesce(CAST(stored AS text), given)
   FROM (SELECT *, count(stored) OVER (PARTITION BY given) AS found FROM named) AS each

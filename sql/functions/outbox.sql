@@ -272,8 +272,8 @@ AS $$
     UNION
     SELECT given, CAST(f.id AS uuid)
     FROM twinbox_split(ids) AS given
-    JOIN twinbox_failure AS f ON f.group_id = given
-    WHERE strpos(ids, 'group-') > 0 AND part = 'outbox' AND topic IN (f.name, '')
+    CROSS JOIN twinbox_group(given) AS f
+    WHERE strpos(ids, 'group-') > 0 AND starts_with(given, 'group-') AND part = 'outbox' AND topic IN (f.name, '')
   )
   SELECT DISTINCT event, coalesce(CAST(event AS text), given)
   FROM (SELECT *, count(event) OVER (PARTITION BY given) AS found FROM named) AS each

@@ -15,9 +15,9 @@ AS $$
     SET accepted_at = now()
     WHERE id IN (SELECT id FROM reconcile_open WHERE consumer = its_consumer AND name = its_name)
        OR id IN (SELECT latest FROM reconcile_status() WHERE consumer = its_consumer AND name = its_name) AND findings IS NOT NULL AND accepted_at IS NULL
-    RETURNING format('%s/%s from %s until %s', consumer, name, since, until) AS difference
+    RETURNING id, format('%s/%s from %s until %s, result %s', consumer, name, since, until, id) AS difference
   )
-  SELECT twinbox_audit_add('reconcile_accept', why, array_agg(difference))
+  SELECT twinbox_audit_add('reconcile_accept', why, array_agg(difference ORDER BY id DESC))
   FROM accepted
 $$;
 

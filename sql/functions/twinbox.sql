@@ -519,7 +519,7 @@ RETURN hashtextextended(coalesce(substring(error FROM '\.yaml:\d+:'), '')
                         || coalesce(substring(error FROM 'answered \d+'), '')
                         || coalesce(substring(error FROM 'postponed, because \S+'), '')
                         || coalesce(substring(error FROM '\(host \S+\)'), '')
-                        || regexp_replace(left(error, 300), '[\w-]*\d[\w-]*', '', 'g'), 0);
+                        || left(regexp_replace(left(error, 2000), '[\w-]*\d[\w-]*', '', 'g'), 300), 0);
 
 -- ==== twinbox_event_name
 -- Returns the event key and the attribute "type" of an event or a stored message. The type is NULL unless twinbox.shows_attributes is true.
@@ -564,6 +564,31 @@ AS $$
                                    (twinbox_event_name(twinbox_uuid(id), CASE part WHEN 'inbox' THEN CAST(id AS bigint) END)).event_key)), lower(wanted)) > 0
 $$;
 
+-- ==== twinbox_group
+-- Returns the members of a group of failures. An id from a listing ends with their number and their highest mark, and selects no later failures.
+
+CREATE OR REPLACE FUNCTION twinbox_group(given text)
+RETURNS SETOF twinbox_failure
+LANGUAGE sql
+STABLE
+AS $$
+  WITH listed AS (
+    SELECT parts[1] AS id, CAST(parts[2] AS bigint) AS members, CAST(CAST('x' || lpad(parts[3], 16, '0') AS bit(64)) AS bigint) AS last_mark
+    FROM regexp_match(given, '^(group-[0-9a-f]+)(?:-([0-9]{1,18})-([0-9a-f]{1,15}))?$') AS parts
+  ),
+  member AS MATERIALIZED (
+    SELECT *
+    FROM twinbox_failure
+    WHERE (SELECT id FROM listed) IS NOT NULL AND group_id = (SELECT id FROM listed) AND (mark <= (SELECT last_mark FROM listed)) IS NOT FALSE
+  )
+  SELECT *
+  FROM member
+  -- An older message can join too, for example when its error changes.
+  WHERE NOT EXISTS (SELECT FROM listed
+                    WHERE CASE WHEN (SELECT count(*) FROM member) > members
+                               THEN twinbox_refuse(format('%s has new members since it was listed, so nothing was done. Run failures again.', given)) = 0 END)
+$$;
+
 -- ==== twinbox_has_run
 -- Returns whether a consumer (side "inbox") or a topic (side "outbox") has run in this database. Looks for its rows, because every Twinbox
 -- database has both the inbox and the outbox tables, even if it uses only one side.
@@ -590,6 +615,27 @@ AS $$
   END
 $$;
 
+-- ==== twinbox_held_back_with
+-- Returns the ordering keys that hold back a message or an event with the wanted id or text, so that a search finds the failure in its way.
+
+CREATE OR REPLACE FUNCTION twinbox_held_back_with(wanted text)
+RETURNS TABLE (part text, name text, ordering_key text)
+LANGUAGE sql
+STABLE
+STRICT
+AS $$
+  SELECT DISTINCT part, name, ordering_key
+  FROM (SELECT 'inbox' AS part, consumer AS name, ordering_key, CAST(id AS text) AS id, idempotency_key AS key
+        FROM transactional_inbox_dead_letter
+        WHERE due_at IS NULL AND discarded_at IS NULL
+        UNION ALL
+        SELECT 'outbox', q.topic_name, q.ordering_key, CAST(id AS text), CAST(id AS text)
+        FROM pubsub_outbox_queue AS q
+        JOIN pubsub_outbox USING (seq)
+        WHERE (q.topic_name, q.ordering_key) IN (SELECT topic_name, ordering_key FROM pubsub_outbox_queue WHERE attempts > 0 OR due_at = 'infinity')) AS held
+  WHERE NOT starts_with(wanted, 'group-') AND twinbox_failure_has(part, id, key, NULL, NULL, wanted)
+$$;
+
 -- ==== twinbox_hold_pause
 -- Returns the consumer's pause status, and prevents anyone from resuming the consumer until this transaction ends.
 
@@ -605,7 +651,8 @@ $$;
 
 -- ==== twinbox_ids
 -- Splits an operator's list of ids, but keeps a line whole if it is a known key. Fails if a key would be split into ids that select something else.
--- A line such as "ACME, Inc." may also be the key of an event that does not exist, so it is a list only if all of its parts are known.
+-- A line such as "ACME, Inc." may also be the key of an event that does not exist, so it is a list only if all of its parts are known. For a repair
+-- that cannot be undone, the same holds without the space.
 
 CREATE OR REPLACE FUNCTION twinbox_ids(topic text, source text, its_consumer text, key_parts text, ids text)
 RETURNS text[]
@@ -646,7 +693,8 @@ AS $$
     SELECT line, format(' that does not exist, because %L is unknown', unknown)
     FROM sorted, LATERAL (SELECT min(given) FILTER (WHERE NOT is_known) AS unknown, bool_or(is_known AND twinbox_uuid(given) IS NULL AND value = given) AS selects
                         FROM twinbox_readings(topic, source, its_consumer, key_parts, ARRAY(SELECT twinbox_split(line)))) AS parts
-    WHERE line ~ ', +\S' AND sorted.key IS NULL AND selects AND unknown IS NOT NULL
+    WHERE line ~ CASE current_setting('twinbox.is_irreversible', true) WHEN 'true' THEN ',' ELSE ', +\S' END
+      AND sorted.key IS NULL AND selects AND unknown IS NOT NULL
   )
   SELECT ARRAY(SELECT key FROM sorted WHERE key IS NOT NULL ORDER BY n)
          || ARRAY(SELECT twinbox_split(string_agg(line, E'\n' ORDER BY n)) FROM sorted WHERE key IS NULL)
@@ -710,7 +758,7 @@ END
 $$;
 
 -- ==== twinbox_pause
--- Pauses consume for a consumer, or dispatch or produce for a topic. An earlier pause stays as it is.
+-- Pauses consume for a consumer, or dispatch or produce for a topic. The reason is the pause's name. An earlier pause stays as it is.
 
 CREATE OR REPLACE FUNCTION twinbox_pause(its_part text, its_name text, why text)
 RETURNS SETOF twinbox_pause_status
@@ -719,7 +767,8 @@ SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
 DECLARE
-  is_new boolean;
+  is_new  boolean;
+  earlier twinbox_pause;
 BEGIN
   INSERT INTO twinbox_pause (part, name, reason)
   VALUES (its_part, its_name, coalesce(btrim(why), ''))
@@ -728,13 +777,16 @@ BEGIN
   IF NOT is_new THEN
     RAISE WARNING '%', (SELECT format('%s has been paused since %s, by %s: %s', name, date_trunc('second', paused_at), who, reason)
                         FROM twinbox_pause WHERE (part, name) = (its_part, its_name));
-    -- Add a second reason, so that whoever resumes sees both.
-    UPDATE twinbox_pause AS p
-    SET reason = format('%s; also by %s: %s', reason, concat_ws('/', session_user, nullif(current_setting('application_name'), '')), btrim(why))
-    WHERE (part, name) = (its_part, its_name)
-      AND NOT EXISTS (SELECT FROM twinbox_audit AS a
-                      WHERE action = 'pause' AND ids = ARRAY[its_part || ' ' || its_name] AND at >= paused_at AND a.reason = btrim(why));
-    is_new := FOUND;
+    -- Keep both, so that each has to be ended.
+    SELECT * INTO earlier FROM twinbox_pause WHERE (part, name) = (its_part, its_name) FOR UPDATE;
+    IF NOT FOUND THEN
+      RAISE EXCEPTION 'The earlier pause has just ended. Pause again.' USING ERRCODE = 'serialization_failure';
+    END IF;
+    is_new := NOT twinbox_pauses_of(earlier) @> jsonb_build_array(jsonb_build_object('reason', btrim(why)));
+    IF is_new THEN
+      PERFORM twinbox_set_pauses(its_part, its_name, twinbox_pauses_of(earlier) || jsonb_build_object(
+        'who', concat_ws('/', session_user, nullif(current_setting('application_name'), '')), 'reason', btrim(why)));
+    END IF;
   END IF;
   PERFORM twinbox_audit_add('pause', why, CASE WHEN is_new THEN ARRAY[its_part || ' ' || its_name] END);
   -- Cancel waiting requests, because nobody expects a query to run when the pause ends.
@@ -772,6 +824,17 @@ BEGIN
   END IF;
   RETURN coalesce(name, own);
 END
+$$;
+
+-- ==== twinbox_pauses_of
+-- Returns who has paused a consumer or a topic, and why, with an element for each pause.
+
+CREATE OR REPLACE FUNCTION twinbox_pauses_of(p twinbox_pause)
+RETURNS jsonb
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT coalesce(p.pauses, jsonb_build_array(jsonb_build_object('who', p.who, 'reason', p.reason)))
 $$;
 
 -- ==== twinbox_plain_keys
@@ -942,7 +1005,7 @@ LANGUAGE sql
 STABLE
 AS $$
   WITH spelling AS MATERIALIZED (
-    SELECT given, value FROM twinbox_spellings(ids) WHERE kind = 'event' AND given !~ '^group-[0-9a-f]{1,12}$'
+    SELECT given, value FROM twinbox_spellings(ids) WHERE kind = 'event' AND given !~ '^group-[0-9a-f]{1,12}(-[0-9]+-[0-9a-f]+)?$'
   ),
   source AS (
     SELECT topic_name, source FROM pubsub_outbox_source WHERE topic_name = topic
@@ -1179,7 +1242,33 @@ END
 $$;
 
 -- ==== twinbox_resume
--- Ends a pause. Returns 0 if there was none.
+-- Ends the pause that has the given reason, and no other. If that is NULL, it ends a single pause, and refuses several. Returns 0 if there was none.
+
+CREATE OR REPLACE FUNCTION twinbox_resume(its_part text, its_name text, its_pause text, why text)
+RETURNS bigint
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+DECLARE
+  all_pauses CONSTANT jsonb := (SELECT twinbox_pauses_of(p) FROM twinbox_pause AS p WHERE (part, name) = (its_part, its_name) FOR UPDATE);
+  others     CONSTANT jsonb := (SELECT jsonb_agg(one) FROM jsonb_array_elements(all_pauses) AS one WHERE one ->> 'reason' <> btrim(its_pause));
+  listed     CONSTANT text := (SELECT string_agg(format('%L by %s', one ->> 'reason', one ->> 'who'), ', ') FROM jsonb_array_elements(coalesce(others, all_pauses)) AS one);
+BEGIN
+  IF its_pause IS NULL AND jsonb_array_length(all_pauses) > 1 THEN
+    RAISE EXCEPTION '% has several pauses, so nothing was done: %. Name yours by its reason, with --pause.', its_name, listed USING ERRCODE = 'invalid_parameter_value';
+  ELSIF others IS NULL THEN
+    DELETE FROM twinbox_pause WHERE (part, name) = (its_part, its_name) AND all_pauses IS NOT NULL;
+  ELSE
+    PERFORM twinbox_set_pauses(its_part, its_name, others) WHERE others <> all_pauses;
+    RAISE WARNING '% stays paused: %.', its_name, listed;
+  END IF;
+  RETURN twinbox_audit_add('resume', why, CASE WHEN all_pauses IS DISTINCT FROM others THEN ARRAY[its_part || ' ' || its_name] END);
+END
+$$;
+
+-- ==== twinbox_resume
+-- Ends a single pause, and refuses several.
 
 CREATE OR REPLACE FUNCTION twinbox_resume(its_part text, its_name text, why text)
 RETURNS bigint
@@ -1187,11 +1276,7 @@ LANGUAGE sql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
-  WITH resumed AS (
-    DELETE FROM twinbox_pause WHERE (part, name) = (its_part, its_name) RETURNING part || ' ' || name AS id
-  )
-  SELECT twinbox_audit_add('resume', why, array_agg(id))
-  FROM resumed
+  SELECT twinbox_resume(its_part, its_name, NULL, why)
 $$;
 
 -- ==== twinbox_retire
@@ -1262,6 +1347,20 @@ BEGIN
   timeline := left(pg_walfile_name(pg_current_wal_lsn()), 8);
 EXCEPTION WHEN OTHERS THEN
 END
+$$;
+
+-- ==== twinbox_set_pauses
+-- Replaces the pauses of a consumer or a topic that stays paused.
+
+CREATE OR REPLACE FUNCTION twinbox_set_pauses(its_part text, its_name text, its_pauses jsonb)
+RETURNS void
+LANGUAGE sql
+AS $$
+  UPDATE twinbox_pause
+  SET pauses = its_pauses, who = its_pauses #>> '{0,who}',
+      reason = (SELECT string_agg(CASE WHEN n > 1 THEN format('also by %s: ', one ->> 'who') ELSE '' END || (one ->> 'reason'), '; ' ORDER BY n)
+                FROM jsonb_array_elements(its_pauses) WITH ORDINALITY AS each (one, n))
+  WHERE (part, name) = (its_part, its_name)
 $$;
 
 -- ==== twinbox_spell_keys
@@ -1355,11 +1454,31 @@ IMMUTABLE
 STRICT
 AS $$
   SELECT unnest(coalesce(array_agg(id ORDER BY n, m), ARRAY[ids]))
-  FROM (VALUES ('[\s\u00a0\u202f;''"\u2018-\u201d(){}]', '(?:[0-9a-f-]{36}|group-[0-9a-f]+|(?:stored|event|key):[0-9a-f-]+)')) AS pattern (gap, own),
+  FROM (VALUES ('[\s\u00a0\u202f;''"\u2018-\u201d(){}]', '(?:[0-9a-f-]{36}|group-[0-9a-f-]+|(?:stored|event|key):[0-9a-f-]+)')) AS pattern (gap, own),
        regexp_split_to_table(btrim(ids, E' \t\r'), '\s*[,\n]\s*') WITH ORDINALITY AS pieces (piece, n),
        unnest(CASE WHEN piece ~* format('^%1$s*(?:%2$s(?:%1$s+%2$s)*|[0-9a-f-]*)%1$s*$', gap, own) THEN regexp_split_to_array(piece, gap) ELSE ARRAY[piece] END)
          WITH ORDINALITY AS parts (id, m)
   WHERE id <> ''
+$$;
+
+-- ==== twinbox_swap_dry_run
+-- Returns what this user's last dry run of a command has shown within a day, or NULL. Remembers the given repair instead, unless that is NULL.
+
+CREATE OR REPLACE FUNCTION twinbox_swap_dry_run(its_command text, its_repair text)
+RETURNS text
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+DECLARE
+  hash    CONSTANT bytea := sha256(convert_to(session_user || '/' || its_command, 'UTF8'));
+  earlier text;
+BEGIN
+  DELETE FROM twinbox_dry_run WHERE command IN (SELECT command FROM twinbox_dry_run WHERE at < now() - interval '1 day' FOR UPDATE SKIP LOCKED);
+  DELETE FROM twinbox_dry_run WHERE command = hash RETURNING repair INTO earlier;
+  INSERT INTO twinbox_dry_run (command, repair) SELECT hash, its_repair WHERE its_repair IS NOT NULL ON CONFLICT DO NOTHING;
+  RETURN earlier;
+END
 $$;
 
 -- ==== twinbox_tables
@@ -1449,7 +1568,7 @@ IMMUTABLE
 RETURN CASE WHEN length(id) = 36 AND id ~* '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN CAST(id AS uuid) END;
 
 -- ==== twinbox_versions
--- Locks what a repair would change, and returns a hash of each part's state. The console commits only the parts whose hash is that of the dry run.
+-- Locks what a repair would change, and returns a hash of each part's state. A commit changes only the parts whose hash is that of the dry run.
 -- An automatic retry that fails in the same way leaves the hash as it is, unless the operator says that no attempt has had an effect.
 
 CREATE OR REPLACE FUNCTION twinbox_versions(action text, ids text[])
@@ -1467,6 +1586,8 @@ AS $$
     WHEN action = 'resume' THEN (SELECT concat(id, reason) FROM twinbox_pause WHERE part || ' ' || name = given)
     WHEN action IN ('produce_allow', 'produce_set_watermark') THEN (SELECT CAST(max(id) AS text) FROM twinbox_audit AS a WHERE a.action = twinbox_versions.action)
     WHEN action = 'accept_changed' THEN (SELECT CAST(payload_hash AS text) FROM produce_changed WHERE id = twinbox_uuid(given))
+    WHEN action = 'produce_clear_rejects' THEN (SELECT string_agg(concat(id, reason), '' ORDER BY id) FROM produce_reject
+                                                WHERE twinbox_uuid(given) IN (id, outbox_event_id(topic_name, source, event_key)))
     WHEN action = 'erase' THEN (SELECT string_agg(CAST(ROW(key_number, open_calls > 0, answer) AS text), '' ORDER BY consumer) FROM transactional_inbox_call
                                 WHERE consumer = ANY (ARRAY(SELECT consumer FROM transactional_inbox_consumer)) AND idempotency_key = given)
     WHEN action LIKE 'outbox%' THEN (SELECT replace(state, 'waiting', 'due') FROM pubsub_outbox_status WHERE id = twinbox_uuid(given))

@@ -238,11 +238,12 @@ WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 
 
 -- ==== twinbox_failure
 -- Lists the events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id failed in the
--- same way, so an operator can repair them together.
+-- same way, so an operator can repair them together. A failure that joins its group later has a higher mark.
 
 CREATE OR REPLACE VIEW twinbox_failure AS
 SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL, partly_done), error_kind) & 281474976710655) AS group_id,
-       part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done
+       part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done,
+       CASE WHEN (part, state) = ('inbox', 'dead') THEN CAST(1000000 * extract(EPOCH FROM last_at) AS bigint) ELSE place END AS mark
 FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END AS state, m.call_state,
              CAST(id AS text) AS id, id AS place, l.idempotency_key AS key, l.ordering_key, l.attempts, l.reason AS error,
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,

@@ -8,7 +8,7 @@ WITH answered_before AS (
   SELECT l.id
   FROM transactional_inbox_call AS c
   JOIN transactional_inbox_dead_letter AS l ON l.consumer = c.consumer AND l.dead_letter_key = 'key:' || c.idempotency_key
-  WHERE c.answered_group = :id AND l.discarded_at IS NULL
+  WHERE c.answered_group = substring(CAST(:id AS text) FROM '^(group-[0-9a-f]+)[0-9a-f-]*$') AND l.discarded_at IS NULL
 ),
 given AS (
   SELECT * FROM inbox_find(:topic, :source, :consumer, :key_parts, :id) WHERE id IS NOT NULL OR NOT EXISTS (TABLE answered_before)

@@ -21,7 +21,12 @@ SELECT wanted.id,
          WHEN i.consumer IS NOT NULL THEN 'applied'
          WHEN l.id IS NOT NULL THEN inbox_next_step(l.state, (SELECT state FROM inbox_call WHERE id = l.id), l.replay, l.key)
          WHEN :consumer = '' THEN 'unknown, because no consumer is selected. Add --consumer'
-         WHEN wanted.is_stored_id THEN 'not stored. It has been applied, or the id is wrong'
+         WHEN wanted.is_stored_id THEN coalesce(
+           (SELECT format('applied, after repair %s (%s, by %s at %s: %s)', id, coalesce(operation, replace(action, '_', '-')), who, date_trunc('second', at), reason)
+            FROM twinbox_audit
+            WHERE CAST(wanted.stored AS text) = ANY (twinbox_audit_stored(action, ids)) AND action <> 'inbox_discard'
+            ORDER BY id DESC
+            LIMIT 1), 'not stored. It has been applied, or the id is wrong')
          WHEN s.id IS NULL THEN 'nothing is known of this id'
          WHEN wanted.key IS NULL AND s.state = 'published' AND :key_parts <> 'attributes.outbox_id' THEN 'unknown. Pass its message key instead (twinbox.consume.key)'
          ELSE 'not received yet'
@@ -34,7 +39,7 @@ SELECT wanted.id,
         FROM transactional_inbox_dead_letter AS earlier
         WHERE earlier.consumer = l.consumer AND earlier.ordering_key = l.ordering_key
           AND earlier.id < l.id AND earlier.discarded_at IS NULL) AS waits_for,
-       (SELECT 'another ' || CASE WHEN refused_due_at IS NULL THEN 'payload' ELSE 'due time' END || ' was given for its event_key, and was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then run accept-changed --ids=' || id
+       (SELECT 'another ' || CASE WHEN refused_due_at IS NULL THEN 'payload or attribute' ELSE 'due time' END || ' was given for its event_key, and was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then run accept-changed --ids=' || id
         FROM produce_changed
         WHERE id = s.id AND accepted_hash IS DISTINCT FROM payload_hash) AS changed
 FROM (SELECT CASE WHEN given ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.outbox_id' THEN lower(given) ELSE given END AS id,

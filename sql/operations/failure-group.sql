@@ -12,8 +12,9 @@ SELECT f.id, n.event_key, n.type, f.key,
        c.idempotency_key || CASE WHEN c.key_number > 1 THEN '/' || c.key_number ELSE '' END AS idempotency_key, c.called_at,
        f.error, f.rows_without_limit
 FROM (SELECT *, count(*) OVER () AS rows_without_limit
-      FROM twinbox_failure AS f
-      WHERE group_id = :group AND (CAST(:page_search AS text) IS NULL OR twinbox_failure_has(part, f.id, f.key, f.ordering_key, f.error, :page_search))
+      FROM twinbox_group(:group) AS f
+      WHERE CAST(:page_search AS text) IS NULL OR twinbox_failure_has(part, f.id, f.key, f.ordering_key, f.error, :page_search)
+         OR (part, name, ordering_key) IN (SELECT * FROM twinbox_held_back_with(:page_search))
       ORDER BY place
       OFFSET :page_start
       LIMIT :limit) AS f

@@ -1,5 +1,5 @@
 -- Groups failing and dead messages and events by their error, largest group first. It covers the topic and all its consumers. To repair a
--- whole group, pass its id to a repair as --ids. Messages that are in doubt after a restore are included, whatever their topic.
+-- whole group, pass its id to a repair as --ids. That id selects no later failures. Messages that are in doubt after a restore are included, whatever their topic.
 -- The columns event_key and type describe the group's first event.
 -- @limit=50  The maximum number of groups to show
 WITH consumer AS (
@@ -26,7 +26,7 @@ line AS (
 grouped AS (
   SELECT group_id, part, name, f.state, call_state, f.key IS NOT NULL AS has_key, count(*) AS count, coalesce(sum(waiting), 0) AS holds_back,
          min(first_at) AS first_at, max(last_at) AS last_at, min(error) AS error, bool_and(c.at_most_once IS TRUE) AS at_most_once,
-         max(caution) AS caution, min(place) AS first_place, count(*) OVER () AS rows_without_limit
+         max(caution) AS caution, min(place) AS first_place, max(mark) AS mark, count(*) OVER () AS rows_without_limit
   FROM twinbox_failure AS f
   LEFT JOIN line USING (part, place)
   LEFT JOIN inbox_call AS call ON part = 'inbox' AND call.id = place
@@ -34,6 +34,7 @@ grouped AS (
   WHERE CASE part WHEN 'outbox' THEN :topic IN (name, '') ELSE name = ANY (ARRAY(TABLE consumer)) OR is_in_doubt END
   GROUP BY 1, 2, 3, 4, 5, 6
   HAVING CAST(:page_search AS text) IS NULL OR group_id = :page_search OR bool_or(twinbox_failure_has(part, f.id, f.key, f.ordering_key, f.error, :page_search))
+      OR bool_or((part, name, f.ordering_key) IN (SELECT * FROM twinbox_held_back_with(:page_search)))
   ORDER BY count DESC, first_at, group_id
   OFFSET :page_start
   LIMIT :limit
@@ -44,7 +45,7 @@ export AS MATERIALIZED (
   WHERE is_in_doubt AND call_state = 'unknown'
   GROUP BY name
 )
-SELECT group_id AS "group", name, g.state, count, holds_back, first.event_key, first.type, first_at, last_at, call_state, part, error,
+SELECT concat_ws('-', group_id, count, to_hex(mark)) AS "group", name, g.state, count, holds_back, first.event_key, first.type, first_at, last_at, call_state, part, error,
        concat_ws(' ', (SELECT 'The consumer is not running, so nothing is retried until you start it.' FROM transactional_inbox_consumer
                        WHERE part = 'inbox' AND consumer = name AND seen_at < now() - interval '1 minute'), r.advice, export.advice) AS advice,
        -- Offer no repairs for a consumer of another topic, because the console cannot run them.

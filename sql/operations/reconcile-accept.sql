@@ -1,4 +1,4 @@
--- Accepts what reconcile has found, which ends its alarm until reconcile finds something else. It corrects no amounts, and does not keep a missing
+-- Accepts all that reconcile has found under a name, which ends its alarm until reconcile finds something else. It corrects no amounts, and does not keep a missing
 -- event from being applied later. reconcile still prints the findings whenever its time range includes them.
 -- @name    The name of the totals, which is NAME in the file name NAME.totals.postgres.sql. For events, write events:CONSUMER or events:TOPIC/SOURCE
 -- @reason  Why this may stay as it is; kept in the audit trail

@@ -1,5 +1,5 @@
--- Finds events by id, event key, message key or ordering key, and shows their state for each consumer, oldest first. It also finds event keys
--- by their beginning, in every topic unless you pass --topic or --consumer. For example, INV-77 finds INV-77/reminder-1, but not INV-770.
+-- Finds events by id, event key, message key or ordering key, and shows their state for each consumer, oldest first. It finds ids, ordering
+-- keys and the beginnings of event keys in every topic, unless you pass --topic or --consumer. For example, INV-77 finds INV-77/reminder-1, but not INV-770.
 -- @for        An event's id, its event_key or the beginning of it, a message key, stored:ID, or an ordering key. For an exact match of one kind, add the prefix stored:, event: or key:
 -- @limit=100  The maximum number of rows to show. If there are more, exact matches and the newest are shown
 WITH topic (name) AS (
@@ -32,16 +32,16 @@ received AS (
 changed AS NOT MATERIALIZED (
   SELECT * FROM produce_changed WHERE accepted_hash IS DISTINCT FROM payload_hash
 ),
+selected (name) AS (
+  SELECT CASE current_setting('twinbox.is_selected', true) WHEN 'true' THEN :topic END
+),
 exact AS (
   SELECT id
   FROM (SELECT event FROM named WHERE kind <> 'stored' UNION SELECT id FROM pubsub_outbox WHERE ordering_key = :for
         UNION SELECT id FROM pubsub_outbox_scheduled WHERE ordering_key = :for
         UNION SELECT event FROM received WHERE id IS NOT NULL UNION SELECT id FROM changed WHERE :for IN (event_key, 'event:' || event_key)) AS found (id),
        outbox_origin(id)
-  WHERE topic_name IN (TABLE topic)
-),
-selected (name) AS (
-  SELECT CASE current_setting('twinbox.is_selected', true) WHEN 'true' THEN :topic END
+  WHERE topic_name IN (TABLE topic) OR topic_name IS NOT NULL AND (TABLE selected) IS NULL
 ),
 event (id, is_exact) AS (
   SELECT id, true FROM exact UNION ALL SELECT outbox_keys_from(name, :for, true, :limit), false FROM selected
@@ -87,7 +87,7 @@ SELECT coalesce(event_key, event_id) AS name, type,
        CASE state WHEN 'scheduled in the outbox' THEN due_at END AS due_at, event_id AS event, CASE WHEN NOT is_cancelled THEN emitted_at END AS emitted_at,
        applied_at, ordering_key, published_at, attempts, last_failed_at, next_attempt_at, discarded_at, call_state, idempotency_key, error, repairs, advice,
        n.id AS stored_id, event_key,
-       (SELECT format(CASE WHEN refused_due_at IS NULL THEN 'Another payload was given for the event_key %s, and was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund.'
+       (SELECT format(CASE WHEN refused_due_at IS NULL THEN 'Another payload or attribute was given for the event_key %s, and was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund.'
                            ELSE 'The event_key %s was used again after its event had been cancelled or emitted, which had no effect. If the event should still come, schedule it under a new event_key. If the first was emitted, the new one is booked and charged in addition.' END
                       || ' Then run accept-changed --ids=%s', event_key, id)
         FROM changed WHERE id = n.event) AS changed,

@@ -12,7 +12,7 @@ unequal AS (
          CASE WHEN is_nan THEN 'NaN'
               -- A group is outside the period if it has begun later, and the ledger lacks it for a reason. A reload makes old rows look new, so an
               -- earlier run must not have seen it either.
-              WHEN watermark >= :settled AND is_missing AND first_watermark >= :period_until AND watermark >= :applied_until
+              WHEN :may_be_later AND watermark >= :settled AND is_missing AND first_watermark >= :period_until AND watermark >= :applied_until
                    AND (since < :period_until) IS NOT TRUE THEN 'later'
               WHEN watermark >= :settled THEN 'left out'
               WHEN is_missing AND watermark < CAST(:consumer_origin AS timestamptz) AND watermark < :from THEN 'earlier'

@@ -9,7 +9,7 @@ SELECT (SELECT string_agg(hash, ',')
        min(least(CASE WHEN watermark >= :dated_from THEN watermark WHEN progress = 'unread' THEN :from END, done_at)) FILTER (WHERE kind = 'pending' OR progress = 'unread and due') AS pending_since,
        -- This corrects settled.sql, which could not know the unread rows yet.
        least(CAST(:settled AS timestamptz), date_trunc('second', min(unread) FILTER (WHERE :has_schedule))) AS settled,
-       least(CAST(:applied_until AS timestamptz), CAST(:until AS timestamptz), min(coalesce(watermark, 'epoch')) FILTER (WHERE kind = 'pending')) AS applied_until,
+       least(CAST(:applied_until AS timestamptz), min(coalesce(watermark, 'epoch')) FILTER (WHERE kind = 'pending')) AS applied_until,
        CASE WHEN :has_query THEN CAST(coalesce(min(unread), 'infinity') AS text) END AS unread_since,
        -- A custom message key is computed from the payload. Once that is deleted, nothing shows whether a lost event has arrived after all.
        :key_parts <> 'attributes.outbox_id' AND CAST(:known_lost_at AS timestamptz) IS NOT NULL

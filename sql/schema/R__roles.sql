@@ -4,7 +4,7 @@
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql). Other processes
 -- repeat it when they start and find a role without its permissions.
 --
--- Functions were last changed in V73. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V74. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
@@ -46,7 +46,7 @@ BEGIN
         'twinbox_check_database', 'twinbox_check_address', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt',
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
         'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received', 'twinbox_spell_keys', 'pubsub_outbox_keep_queued',
-        'twinbox_ids', 'twinbox_versions', 'produce_known_attributes')
+        'twinbox_ids', 'twinbox_versions', 'produce_known_attributes', 'twinbox_swap_dry_run')
   LOOP
     IF converts THEN
       -- Some overloads of outbox_put and outbox_schedule only convert their arguments and call the main overload. Anybody may execute them,

@@ -5,8 +5,8 @@ WITH asked AS (
 -- A group of failures counts as repaired only if it is now empty. The audit trail alone is no proof, because a repair skips the failures of other
 -- topics and consumers.
 SELECT EXISTS (SELECT FROM asked
-               WHERE starts_with(id, 'group-') AND id IN (SELECT unnest(groups) FROM twinbox_audit)
-                 AND NOT EXISTS (SELECT FROM twinbox_failure WHERE group_id = asked.id))
+               WHERE starts_with(id, 'group-') AND substring(id FROM '^group-[0-9a-f]+') IN (SELECT unnest(groups) FROM twinbox_audit)
+                 AND NOT EXISTS (SELECT FROM twinbox_group(asked.id)))
     OR CASE :side
          WHEN 'outbox' THEN EXISTS (SELECT FROM asked, outbox_origin(twinbox_uuid(id)) WHERE :topic IN (topic_name, '') AND topic_name IS NOT NULL)
          ELSE EXISTS (

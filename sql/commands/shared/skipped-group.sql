@@ -5,7 +5,6 @@ SELECT coalesce(
             WHEN part = 'inbox' THEN format('it belongs to the consumer %1$s. To repair it, use --consumer=%1$s', name)
             ELSE format('it belongs to the topic %1$s. To repair it, use --topic=%1$s', name)
           END
-   FROM twinbox_failure
-   WHERE group_id = :ids
+   FROM twinbox_group(:ids)
    LIMIT 1),
-  'this group is empty. Its members are repaired, or have another error or state now, or its id is misspelled. failures lists the current groups')
+  'this group is empty. Its members are repaired, or have failed again or have another state now, or its id is misspelled. failures lists the current groups')

@@ -8,10 +8,10 @@ import { React, jolokiaService } from './lib.js';
 /** @typedef {{name: string, description: string, fields: Field[], forConsumer: boolean, refused: boolean, builtIn: boolean, stateNames: StateName[]}} Operation */
 /** @typedef {{mbean: string, topic: string, consumer: string, takesRequests: boolean, viewOnly: boolean, showPayloads: boolean, camel: string, routes: Values, operations: Operation[]}} Process */
 /** @typedef {{rows: Row[], notes: string[], changed: boolean, total: number | null, repair: Change | null}} Result */
-/** @typedef {{number: number, action: string, count: number, ids: string[], first: {name: string, consumer: string | null, id: string}[]}} Change */
+/** @typedef {{number: number, action: string, count: number, ids: string[], first: {name: string, consumer: string | null, id: string, detail?: string}[]}} Change */
 /** @typedef {{title: string, text: string}} Problem */
 /** @typedef {{result?: Result, problem?: Problem, at?: Date}} Answer */
-/** @typedef {{operation: string, ids: string, consumer: string, advice: string, holdsBack?: number, idempotencyKey?: string, asGroup?: boolean}} Repair */
+/** @typedef {{operation: string, ids: string, consumer: string, asGroup?: boolean}} Repair */
 
 const NO_ANSWER = { title: 'Twinbox is not responding', text: 'Twinbox or its database is busy or has stopped.' };
 
@@ -64,6 +64,9 @@ export async function run(processes, operation, values, { consumer = '', commit 
   return answer;
 }
 
+/** @type {(key: string, value: unknown, context?: {source: string}) => unknown} keeps a number as text if JavaScript could round it */
+const keepDigits = (_, value, context) => (typeof value === 'number' && context && context.source.length > 15 ? context.source : value);
+
 /**
  * @param {Promise<string>} response
  * @param {string} operation the operation's name, for the title of an error
@@ -72,7 +75,7 @@ export async function run(processes, operation, values, { consumer = '', commit 
  */
 async function read(response, operation, unsure = '') {
   try {
-    const json = JSON.parse(await response);
+    const json = JSON.parse(await response, keepDigits);
     if (json.unavailable) {
       return { problem: { title: 'The database is unavailable', text: `${json.error}${unsure}` } };
     }

@@ -35,7 +35,7 @@ function Found({ wanted }) {
       Number(result.total) >= 1000 && h('p', null, 'Even more event keys may have this beginning. Enter more of the key.'),
       [...new Set(result.rows.map((row) => row.event))].map((id) => h(Event, { key: id, rows: result.rows.filter((row) => row.event === id) })))
     : empty('Nothing found', h('div', { className: 'twinbox-stack' },
-      h('p', null, 'No event of this topic has this id, message key or ordering key, and no event key of any topic begins with these whole words. '
+      h('p', null, 'No event has this id or ordering key, no message of this topic has this key, and no event key begins with these whole words. '
         + 'Upper and lower case must match. If Twinbox no longer stores the key, as after the retention period, enter the whole event key.'),
       result.notes.map((note) => h('p', { key: note }, note))))));
 }
@@ -94,7 +94,7 @@ function Progress({ row, isHere }) {
         row.last_failed_at ? step(row.attempts ? `Tried ${times}` : 'Tried', row.last_failed_at, trouble ?? 'info')
           : row.waits_for ? step('Held back', null, 'warning') : step('Tried', row.applied_at),
         row.discarded_at ? step('Discarded', row.discarded_at, 'info') : step('Applied', row.applied_at)),
-      row.waits_for && h('p', null, 'Waits for ', eventLink(row.waits_for, row.waits_for_event_key ?? row.waits_for), ', an earlier event with the same ordering key.'),
+      row.waits_for && h('p', null, 'Waits for ', eventLink(row.waits_for_event_key ?? row.waits_for, row.waits_for_title ?? row.waits_for_event_key ?? row.waits_for), ', an earlier event with the same ordering key.'),
       row.error && h('pre', null, row.error),
       row.next_attempt_at && h('p', null, `The next attempt is at ${utc(row.next_attempt_at)}.`),
       row.call_state && h('p', null, `The state of its call: ${row.call_state}.`, row.idempotency_key && !row.at_most_once

@@ -67,7 +67,7 @@ export function ChangedRows() {
       h('small', null, 'An event_key was used again with another payload, due time or attributes, which had no effect')),
     h(ui.CardBody, { className: 'twinbox-stack' },
       h('p', { className: 'twinbox-row twinbox-keys' },
-        changed.rows.map((row) => h('span', { key: row.id }, eventLink(row.event_key))), total > SHOWN && `and ${number(total - SHOWN)} more`),
+        changed.rows.map((row) => h('span', { key: row.id }, eventLink(row.event_key, row.title ?? undefined))), total > SHOWN && `and ${number(total - SHOWN)} more`),
       h('p', null, 'An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then ',
         link('operations', { run: 'accept-changed' }, 'accept the changed rows'), '.')));
 }

@@ -9,9 +9,9 @@ import { loaded, number, rowsTable, stateLabel } from './parts.js';
 export const hasOutcome = (action) => /^call_|^request_run$|box_(replay|republish|discard)$/.test(action);
 
 /** @param {Change} change */
-export const changedEvents = ({ first, ids }) => first.length > 0 && h('div', { className: 'twinbox-changed' },
+export const changedEvents = ({ first, ids }) => first.length > 0 && h('div', null,
   rowsTable('What the repair changes', first, {
-    Name: (row) => h('code', { className: 'twinbox-key' }, row.name),
+    Name: (row) => h(React.Fragment, null, h('code', { className: 'twinbox-key' }, row.name), row.detail && h('p', { className: 'twinbox-detail' }, row.detail)),
     Consumer: (row) => row.consumer,
     Id: (row) => row.id !== row.name && h('code', { className: 'twinbox-name twinbox-subtle' }, row.id),
   }),

@@ -98,8 +98,8 @@ function summary(facts) {
   /** @param {Row} fact */
   const place = (fact) => (fact.step === 'inbox' || fact.step === 'reconcile' ? fact.name : fact.step);
   /** @param {Row} fact */
-  const text = ({ state, count, health }) => (state === 'failed' && health === 'needs repair' ? 'events need repair' : TROUBLE[state])
-    ?? (state === 'changed' ? `${plural(count, 'changed row')} not emitted` : state.startsWith('dead ') ? plural(count, state) : count ? `${number(count)} ${state}` : state);
+  const text = ({ step, state, count, health }) => (state === 'failed' && health === 'needs repair' ? 'events need repair' : TROUBLE[state])
+    ?? (state === 'changed' ? `${plural(count, 'changed row')} not emitted` : state.startsWith('dead ') ? plural(count, state) : count ? `${number(count)} ${step === 'Pub/Sub' && count >= 1000 ? 'or more ' : ''}${state}` : state);
   return [...new Set(trouble.map(place))]
     .map((name) => `${name}: ${trouble.filter((fact) => place(fact) === name).map(text).join(', ')}.`).join(' ');
 }

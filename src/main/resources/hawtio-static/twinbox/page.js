@@ -21,10 +21,31 @@ export function plugin() {
   eventService.onLogout(() => tabs.postMessage('logged out'));
   tabs.onmessage = () => location.replace('../../login');
   document.addEventListener('visibilitychange', () => document.hidden || leaveIfLoggedOut());
+  window.setInterval(markOutdatedPage, 5000);
+  letBackLeaveJmx();
   hawtio.addPlugin({
     id: 'twinbox', title: 'Twinbox', path: '/twinbox', order: 1, component: Page,
     isActive: async () => (all = all.length ? all : await describe()).length > 0,
   });
+}
+
+/** If an MBean is selected, the page JMX moves on to a URL that names it. Back would return to the first URL, and be sent on again. */
+function letBackLeaveJmx() {
+  const push = history.pushState.bind(history);
+  history.pushState = (state, title, url) => {
+    const isRedirect = [location.pathname, String(url)].every((path) => path.includes('/hawtio/jmx')) && !/\/jmx\/.*[?&]nid=/.test(location.href);
+    (isRedirect ? history.replaceState.bind(history) : push)(state, title, url);
+  };
+}
+
+/** Hawtio's own pages keep their last numbers if a request fails. Ours say so themselves. */
+async function markOutdatedPage() {
+  const { classList } = document.body;
+  if (document.hidden || document.getElementById('twinbox-view')) return classList.remove('twinbox-offline');
+  const status = await fetch('user', { signal: AbortSignal.timeout(10_000) }).then((response) => response.status, () => 503);
+  // After an outage, the page may show MBeans that no longer exist.
+  if (status === 401 || (status === 200 && classList.contains('twinbox-offline'))) location.reload();
+  if (status !== 200) classList.add('twinbox-offline');
 }
 
 function Page() {
@@ -44,6 +65,8 @@ function Page() {
     // If the focused link or button has been removed, move the keyboard focus to the view.
     if (document.activeElement === document.body) document.getElementById('twinbox-view')?.focus({ preventScroll: true });
   }, [query, repair]);
+  // Back must not leave a dialog open on another view.
+  React.useEffect(() => open(undefined), [router.useLocation().pathname, query.get('group'), query.get('for')]);
   const processes = all.filter((process) => process.topic === topic);
   return h(Console.Provider, { value: { processes, changes, changed: () => setChanges((count) => count + 1), open } },
     h(Views, { key: topic, topic, choose: (name) => setQuery({ topic: name, ...(query.has('for') && { for: String(query.get('for')) }) }) }),

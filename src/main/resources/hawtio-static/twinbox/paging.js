@@ -1,6 +1,6 @@
 // A list that can be searched, and read page by page.
 import { useRows } from './api.js';
-import { React, h, ui } from './lib.js';
+import { React, h, router, ui } from './lib.js';
 import { empty, loaded, number } from './parts.js';
 
 /** @import {Answer, Row, Values} from './api.js' */
@@ -11,13 +11,17 @@ const PAGE_SIZE = 50;
 
 /** @type {(operation: string, values?: Values, seconds?: number) => Pages} */
 export function usePages(operation, values = {}, seconds = 5) {
-  const [[start, search], setPlace] = React.useState(/** @type {[number, string]} */ ([0, '']));
+  // The URL has the page and the search, so that Back returns to them.
+  const [query, setQuery] = router.useSearchParams();
+  const [start, search] = [Number(query.get('start')) || 0, query.get('search') ?? ''];
+  /** @type {Pages['go']} */
+  const go = (first, text) => setQuery({ ...Object.fromEntries(query), start: String(first), search: text }, { replace: true });
   const answer = useRows(operation, { ...values, limit: String(PAGE_SIZE), page_start: String(start), page_search: search }, seconds);
   React.useEffect(() => {
     // The list has become shorter, for example after a repair.
-    if (start > 0 && answer.result?.rows.length === 0) setPlace([0, search]);
+    if (start > 0 && answer.result?.rows.length === 0) go(0, search);
   }, [answer.result]);
-  return { answer, start, search, go: (...place) => setPlace(place) };
+  return { answer, start, search, go };
 }
 
 /** @param {{pages: Pages, hint: string, show(rows: Row[]): React.ReactNode, none: React.ReactNode}} props `none` is shown if the whole list is empty */

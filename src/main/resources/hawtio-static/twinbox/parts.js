@@ -7,7 +7,7 @@ import { React, h, router, table, ui } from './lib.js';
 const TIME = /^(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)(\.\d+)?\+00(:00)?$/;
 
 /** @param {number} value */
-export const number = (value) => value.toLocaleString('en');
+export const number = (value) => value.toLocaleString('en', { maximumFractionDigits: 20 });
 
 /** @type {(count: number, noun: string) => string} */
 export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;

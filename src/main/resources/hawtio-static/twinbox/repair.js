@@ -38,8 +38,6 @@ export function RepairButtons({ failure, consumer, chosen, all }) {
   const operations = failure.repairs?.split(', ') ?? [];
   const count = all ? all.count : chosen.length;
   const asGroup = Boolean(failure.at_most_once) && (Boolean(all) || count > 1);
-  // Hide the idempotency key of an at-most-once call, because its external service does not support such keys.
-  const idempotencyKey = failure.at_most_once ? undefined : failure.idempotency_key;
   return h('div', { className: 'twinbox-row' },
     operations.map((operation, i) => {
       const { verb, danger } = REPAIRS[operation];
@@ -51,7 +49,7 @@ export function RepairButtons({ failure, consumer, chosen, all }) {
         variant: i === 0 && !danger ? 'primary' : 'secondary',
         isDanger: danger,
         isDisabled: single ? count !== 1 || Boolean(all) : count === 0,
-        onClick: () => open({ operation, ids, consumer, advice: failure.advice, holdsBack: all?.holds_back, idempotencyKey, asGroup }),
+        onClick: () => open({ operation, ids, consumer, asGroup }),
       }, single ?? `${verb} ${all && count > 1 ? `all ${number(count)}` : plural(count, noun(operation))}`);
     }),
     !asGroup && operations.some((operation) => REPAIRS[operation].single) && (all || count !== 1)
@@ -67,13 +65,9 @@ export function RepairDialog({ repair, close }) {
   const single = repair.asGroup ? undefined : REPAIRS[operation.name].single;
   const title = single ?? `${verb} ${noun(operation.name)}s`;
   return h(Dialog, { title, description: repair.consumer ? `Consumer ${repair.consumer}` : 'Outbox', danger, close },
-    !isDone && h('p', null, operation.name.endsWith('replay') ? repair.advice : operation.description),
-    !isDone && single && (repair.idempotencyKey
-      ? h('p', null, 'Look up ', h('code', null, repair.idempotencyKey), ' at the service, plus any suffix that call.camel.yaml adds.')
-      : h('p', null, "The service does not support idempotency keys. Look for the call in the service's log, by its time and what it sent.")),
-    repair.holdsBack
-      ? h('p', null, `These ${noun(operation.name)}s hold back ${number(repair.holdsBack)} more, which will then follow in order.`)
-      : repair.holdsBack === undefined && verb === 'Discard' && h('p', null, 'Later events with the same ordering key will no longer be held back.'),
+    // What the dialog says about a message comes only from its dry run, because the list behind it may be out of date.
+    !isDone && !operation.name.endsWith('replay') && h('p', null, operation.description),
+    !isDone && h('p', null, 'Later events with the same ordering key will follow once these are applied or discarded.'),
     h(OperationForm, {
       operation, danger, close, consumer: repair.consumer, done: () => setDone(true),
       action: (count) => `${verb} ${plural(count, noun(operation.name))}`,

@@ -11,7 +11,7 @@
             steps:
               - process:
                   id: attempt-memory
-                  description: Saves a huge message as a dead letter in advance, so that it cannot crash the process repeatedly by exhausting its memory
+                  description: Saves a message that is huge, or may have caused a crash, as a dead letter in advance, so that it cannot crash the process repeatedly
                   ref: messageMemory
               - filter:
                   id: attempt-has-call

@@ -159,7 +159,8 @@ final class OperationCommand implements Callable<Integer> {
             settings ->
                 side == null && databases.hasSeparateInbox()
                     ? lookInBoth(databases, arguments, settings)
-                    : new SqlOperations(database, settings).run(file, arguments, WHO, commit));
+                    : new SqlOperations(database, settings)
+                        .runAsCommand(file, arguments, WHO, commit));
     boolean underWay = commit && isAwaitable() && !isPause() && result.repair() != null;
     Integer seconds = isAwaitable() ? given.matchedOptionValue("--wait", null) : null;
     PrintWriter out = spec.commandLine().getOut();
@@ -200,6 +201,9 @@ final class OperationCommand implements Callable<Integer> {
     }
     if (json) {
       out.println(result.json());
+      if (result.rows().isEmpty() && result.missed()) {
+        result.notes().forEach(err::println);
+      }
     }
     if (result.total() != null && result.total() > result.rows().size()) {
       long limit = Math.min(result.total(), Listing.COMMAND.maxRows());

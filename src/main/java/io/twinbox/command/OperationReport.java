@@ -78,6 +78,9 @@ record OperationReport(Environment environment, SqlFile file) {
           "  "
               + Lines.oneLine(item.name())
               + (more.isEmpty() ? "" : "  (%s)".formatted(Lines.oneLine(more))));
+      if (item.detail() != null) {
+        out.println("    " + Lines.oneLine(item.detail()));
+      }
     }
     if (repair.count() > repair.first().size()) {
       out.printf("  and %,d more%n", repair.count() - repair.first().size());
@@ -109,7 +112,7 @@ record OperationReport(Environment environment, SqlFile file) {
       row.put("repair_with", variable.replace("TWINBOX_CONSUMER=", "--consumer="));
     }
     if (file.isBuiltIn()) {
-      row.remove(file.name().equals("audit") ? "ids" : ListedKeys.TITLE);
+      row.remove(file.name().equals("audit") ? "ids" : ListedKeys.WAITS_FOR_TITLE);
     }
     if (file.isBuiltIn() && row.remove("waits_for_event_key") instanceof String eventKey) {
       row.put("waits_for", eventKey);

@@ -48,8 +48,9 @@ final class Delivery implements SafeCopyProperty {
    *
    * @param failedAt when the last attempt failed, or null if the message has never failed
    * @param keyAssigned whether an operator has assigned the message key
+   * @param hasLostAttempt whether an earlier attempt has ended without a result
    */
-  record Row(long id, Instant failedAt, boolean keyAssigned) {}
+  record Row(long id, Instant failedAt, boolean keyAssigned, boolean hasLostAttempt) {}
 
   private static final String PROPERTY = "delivery";
 
@@ -75,6 +76,9 @@ final class Delivery implements SafeCopyProperty {
 
   /** Whether the consumer's other messages wait for this one's transaction. */
   boolean runsAlone;
+
+  /** Whether the message may have crashed the process before. See {@link LastCrash}. */
+  boolean isSuspect;
 
   private long memory;
   private boolean keepsOrder = true;
@@ -154,7 +158,7 @@ final class Delivery implements SafeCopyProperty {
   }
 
   boolean mayShare() {
-    return mayShare && memory == 0 && !heldBack;
+    return mayShare && !isSuspect && memory == 0 && !heldBack;
   }
 
   void committed() {

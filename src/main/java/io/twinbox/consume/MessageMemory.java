@@ -27,35 +27,50 @@ class MessageMemory implements Processor {
 
   private static final long HEAP = Runtime.getRuntime().maxMemory();
 
+  private static final String CRASHED_AGAIN =
+      "It also ended during an earlier one, so this message may cause that, for example with a lookup that exhausts the memory. Read the log and fix the cause before you replay it";
+
   private final String presumeDead = SqlResources.read("sql/consume/presume-dead.sql");
   private final JdbcTemplate jdbc;
+  private final LastCrash crash;
   final HeapShare share;
 
-  MessageMemory(JdbcTemplate jdbc, Optional<HeapShare> share) {
+  MessageMemory(JdbcTemplate jdbc, Optional<HeapShare> share, LastCrash crash) {
+    this.crash = crash;
     this.share = share.orElseGet(() -> new HeapShare(1));
     this.jdbc = jdbc;
   }
 
-  /** Estimates the heap that a handler needs. Returns 0 for a payload too small to matter. */
-  long neededFor(ByteString payload, int threads) {
-    return (long) payload.size() * HeapEstimate.MAX_GROWTH * threads < share.forPayloads()
-        ? 0
-        : HeapEstimate.ofPayload(payload);
+  /** Estimates the heap that a message's handler needs. A small payload reserves none. */
+  void estimate(Delivery delivery, int threads) {
+    ByteString payload = delivery.message.getData();
+    boolean isSmall =
+        (long) payload.size() * HeapEstimate.MAX_GROWTH * threads < share.forPayloads();
+    long bytes = isSmall ? 0 : HeapEstimate.ofPayload(payload);
+    delivery.isSuspect = crash.mayBeCausedBy(delivery);
+    // Only one message at a time may exceed the share, so another crash has one cause.
+    delivery.needsMemory(
+        delivery.isSuspect && delivery.isStored()
+            ? Math.max(bytes, share.forHandlers() + 1)
+            : bytes);
   }
 
   @Override
   public void process(Exchange exchange) {
     Delivery delivery = Delivery.of(exchange);
-    if (!share.isRisky(delivery.memory())) {
+    boolean isLarge = share.isRisky(delivery.memory());
+    if (!isLarge && !delivery.isSuspect) {
       return;
     }
     if (!delivery.isStored()) {
       throw new RetryException(
-          Retry.IN_TURN, "Stored before its first attempt because it is large");
+          Retry.IN_TURN,
+          "Stored before its first attempt because "
+              + (isLarge ? "it is large" : "the process has crashed"));
     }
     jdbc.update(
         presumeDead,
-        "The process ended during the attempt. " + tooLarge(delivery),
+        "The process ended during the attempt. " + (isLarge ? tooLarge(delivery) : CRASHED_AGAIN),
         delivery.row.id());
   }
 

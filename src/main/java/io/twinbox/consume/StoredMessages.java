@@ -173,7 +173,11 @@ public class StoredMessages implements PollingConsumerPollStrategy {
         new Delivery(
             keys.withKey(message, key),
             key,
-            new Delivery.Row((Long) row.get("id"), failedAt, assigned),
+            new Delivery.Row(
+                (Long) row.get("id"),
+                failedAt,
+                assigned,
+                Boolean.TRUE.equals(row.get("has_lost_attempt"))),
             source);
     delivery.call.response = response;
     return delivery;

@@ -68,7 +68,7 @@ class Workers implements DisposableBean {
   }
 
   void add(Delivery delivery) {
-    delivery.needsMemory(memory.neededFor(delivery.message.getData(), count));
+    memory.estimate(delivery, count);
     scheduler.add(delivery);
   }
 

@@ -96,17 +96,23 @@ public record DatabaseFailure(String cause, String advice) {
         "%s: %s".formatted(database, Causes.describe(failure)),
         Stream.of(Advice.values())
             .filter(advice -> advice.failure.matcher(said).find())
-            .map(advice ->
-                advice == Advice.LOGIN && hasLineBreak(environment)
-                    ? "The password contains a line break. Create its secret with `echo -n`, not"
-                        + " `echo`."
-                    : advice.text)
+            .map(advice -> advice == Advice.LOGIN ? forLogin(environment) : advice.text)
             .findFirst()
             .orElse(null));
   }
 
-  private static boolean hasLineBreak(Environment environment) {
-    return environment.getProperty("spring.datasource.password", "").matches("(?s).*\\R.*");
+  private static String forLogin(Environment environment) {
+    String password = environment.getProperty("spring.datasource.password", "");
+    if (password.matches("(?s).*\\R.*")) {
+      return "The password contains a line break. Create its secret with `echo -n`, not `echo`.";
+    }
+    // An IAM user is named by an address, and has no password.
+    boolean isIam =
+        password.isEmpty()
+            && environment.getProperty("spring.datasource.username", "").contains("@");
+    return isIam
+        ? "With an IAM login, SPRING_DATASOURCE_USERNAME must be the account that the Auth Proxy runs as, in lower case and without .gserviceaccount.com. It must be an IAM user of the instance, and the proxy needs --auto-iam-authn."
+        : Advice.LOGIN.text;
   }
 
   @Override

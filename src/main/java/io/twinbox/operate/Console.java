@@ -137,6 +137,12 @@ public class Console {
   }
 
   private static String error(RuntimeException e) throws JsonProcessingException {
+    if (SqlState.isLockTimeout(e)) {
+      return JSON.writeValueAsString(
+          Map.of(
+              "error",
+              "Another transaction has locked these rows, so nothing was changed. Try again."));
+    }
     boolean unavailable = SqlState.isTransient(e);
     // For an outage, show the underlying cause. The pool only says that it has no connection.
     String error = unavailable ? Causes.describe(e) : SqlOperations.message(e);

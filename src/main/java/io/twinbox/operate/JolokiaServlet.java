@@ -134,6 +134,13 @@ final class JolokiaServlet extends AgentServlet {
       throws IOException {
     InputStream bytes = new ByteArrayInputStream(JSON.writeValueAsBytes(body));
     return new HttpServletRequestWrapper(request) {
+      // Jolokia refuses other types, such as those of Hawtio and curl, to stop forged requests.
+      // WebSecurity does that here.
+      @Override
+      public String getContentType() {
+        return "application/json";
+      }
+
       @Override
       public ServletInputStream getInputStream() {
         return new Body(bytes);

@@ -10,8 +10,11 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /** People copy keys from a listing into a repair, so each must select the event in its row. */
 public final class ListedKeys {
-  /** The column in which search keeps the key as it is, for the title of a card in the console. */
-  public static final String TITLE = "title";
+  /** The column that has an event key as it is, if a listing has replaced any key with an id. */
+  private static final String TITLE = "title";
+
+  /** The same for the event that a row waits for. Only the console shows it. */
+  public static final String WAITS_FOR_TITLE = "waits_for_title";
 
   /** The column in which failures returns the id of a group's first event. It is not shown. */
   static final String FIRST_ID = "first_id";
@@ -44,11 +47,11 @@ public final class ListedKeys {
         if (row.containsKey("stored_id")) {
           // search repeats the key as the event's name.
           cells.add(new Cell(row, "name", key, id));
-          row.put(TITLE, key);
         }
       }
       if (row.get("waits_for_event_key") instanceof String key) {
         cells.add(new Cell(row, "waits_for_event_key", key, "" + row.get("waits_for")));
+        row.put(WAITS_FOR_TITLE, key);
       }
       if (row.get("key") instanceof String key
           && (!canBeCopied(key) || key.contains(","))
@@ -76,6 +79,11 @@ public final class ListedKeys {
             "SELECT * FROM twinbox_spell_keys(:topic, :source, :consumer, :key_parts, :ids, :keys)",
             settings)
         .forEach(found -> spelled.put(found.get("id"), found.get("spelled")));
+    if (cells.stream()
+        .anyMatch(it ->
+            it.column.equals("event_key") && !it.key.equals(spelled.getOrDefault(it.id, it.key)))) {
+      rows.forEach(row -> row.put(TITLE, row.get("event_key")));
+    }
     cells.forEach(it -> it.row.put(it.column, spelled.getOrDefault(it.id, it.key)));
   }
 

@@ -1,5 +1,6 @@
 package io.twinbox.operate;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.twinbox.database.SqlResources;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,9 +20,9 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
  *
  * @param number its entry in the audit trail
  * @param count how many things it changes
- * @param ids all of them for the console, and otherwise the first 20
+ * @param ids all of them if the commit is bound to its dry run, and otherwise the first 20
  * @param first the first 20 ids, with their names
- * @param versions for a dry run in the console, a hash of the state of each id
+ * @param versions for such a dry run, a hash of the state of each id
  */
 public record Repair(
     long number,
@@ -33,20 +34,29 @@ public record Repair(
   private static final int NAMED = 20;
 
   /** The console sends all ids back with its commit, which must fit into a request. */
-  private static final int MAX_IN_CONSOLE = 100_000;
+  static final int MAX_IN_CONSOLE = 100_000;
 
-  /** The name of an event or a message is its key, as long as that is stored. */
-  public record Item(String name, String consumer, String id) {}
+  /**
+   * Something that a repair changes.
+   *
+   * @param name for an event or a message, its key, as long as that is stored
+   * @param detail in a dry run, what the operator must know to decide, or null
+   */
+  public record Item(
+      String name,
+      String consumer,
+      String id,
+      @JsonInclude(JsonInclude.Include.NON_NULL) String detail) {}
 
   /** Reads the repair that this transaction has made, or returns null if it has changed nothing. */
-  static Repair read(NamedParameterJdbcTemplate jdbc, boolean isInConsole) {
+  static Repair read(NamedParameterJdbcTemplate jdbc, boolean isBound) {
     return jdbc.query(
         SqlResources.read("sql/commands/shared/repaired.sql"),
-        Map.of("limit", isInConsole ? MAX_IN_CONSOLE : NAMED),
-        (ResultSet rows) -> rows.next() ? read(rows, isInConsole) : null);
+        Map.of("limit", isBound ? MAX_IN_CONSOLE : NAMED),
+        (ResultSet rows) -> rows.next() ? read(rows, isBound) : null);
   }
 
-  private static Repair read(ResultSet row, boolean isInConsole) throws SQLException {
+  private static Repair read(ResultSet row, boolean isBound) throws SQLException {
     Repair repair =
         new Repair(
             row.getLong("number"),
@@ -55,41 +65,58 @@ public record Repair(
             new ArrayList<>(),
             new ArrayList<>(),
             List.of());
-    if (isInConsole && repair.count > MAX_IN_CONSOLE) {
-      throw new IllegalArgumentException(
-          "The console repairs at most 100,000 events or messages at a time. Select fewer, or run the command twinbox, which has no such limit.");
-    }
-    if (isInConsole && repair.count > 5_000) {
+    if (isBound && repair.count > 5_000) {
       RequestMemory.grow();
     }
     // The results of these repairs already say what they change.
-    boolean isNamed =
-        repair.action.matches("pause|resume|retire|request_run|produce_set_watermark");
+    boolean isNamed = repair.action.matches("pause|retire|request_run|produce_set_watermark");
     do {
       repair.ids.add(row.getString("id"));
       if (!isNamed && repair.first.size() < NAMED) {
         repair.first.add(
             new Item(
-                "" + row.getString("event"), row.getString("consumer"), "" + row.getString("id")));
+                "" + row.getString("event"),
+                row.getString("consumer"),
+                "" + row.getString("id"),
+                null));
       }
     } while (row.next());
     return repair;
   }
 
-  /** Looks up the keys and versions. Undo a dry run first, because erase removes the keys. */
-  Repair describe(NamedParameterJdbcTemplate jdbc, boolean withVersions) {
-    Iterator<String> keys =
-        jdbc.queryForList(
-                SqlResources.read("sql/commands/shared/keys.sql"),
-                Map.of(
-                    "action",
-                    action,
-                    "events",
-                    first.stream().map(Item::name).toArray(String[]::new)),
-                String.class)
-            .iterator();
-    List<Item> named = first.stream().map(it -> new Item(keys.next(), it.consumer, it.id)).toList();
-    return new Repair(number, action, count, ids, named, withVersions ? lock(jdbc) : List.of());
+  /** Looks up keys, details and versions. Undo a dry run first, because erase removes the keys. */
+  Repair describe(NamedParameterJdbcTemplate jdbc, boolean isDryRun, boolean isBound) {
+    // Lock first, so that the details belong to these versions.
+    List<String> hashes = isDryRun && isBound ? lock(jdbc) : List.of();
+    Map<String, Object> items =
+        Map.of(
+            "action",
+            action,
+            "events",
+            first.stream().map(Item::name).toArray(String[]::new),
+            "ids",
+            first.stream().map(Item::id).toArray(String[]::new));
+    Iterator<String> keys = lookUp(jdbc, "keys", items);
+    Iterator<String> details = isDryRun ? lookUp(jdbc, "details", items) : null;
+    List<Item> named =
+        first.stream()
+            .map(it -> new Item(keys.next(), it.consumer, it.id, isDryRun ? details.next() : null))
+            .toList();
+    return new Repair(number, action, count, ids, named, hashes);
+  }
+
+  private static Iterator<String> lookUp(
+      NamedParameterJdbcTemplate jdbc, String what, Map<String, Object> items) {
+    return jdbc.queryForList(
+            SqlResources.read("sql/commands/shared/" + what + ".sql"), items, String.class)
+        .iterator();
+  }
+
+  /** Returns what binds a commit to this dry run, without the names, which may be personal data. */
+  String toRemember() {
+    return SqlOperations.JSON
+        .valueToTree(new Repair(number, action, count, ids, List.of(), versions))
+        .toString();
   }
 
   /** Locks what this dry run has shown, and returns the ids of what has changed since. */

@@ -126,7 +126,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     long more = (Long) first.get(0).get("count") - first.size();
     List<String> lines = new ArrayList<>();
     for (String id : part.equals("inbox") ? disambiguate(jdbc, parameters, ids) : ids) {
-      if (GROUP.matcher(id).matches()) {
+      if (GROUP.matcher(id).lookingAt()) {
         String why =
             jdbc.queryForObject(
                 SqlResources.read("sql/commands/shared/skipped-group.sql"),

@@ -29,6 +29,7 @@ final class RepairRun {
   private final TransactionStatus transaction;
   private final List<String> notes = new ArrayList<>();
   private Object start;
+  private boolean isBound;
   private boolean isInConsole;
   private Repair dryRun;
 
@@ -48,17 +49,19 @@ final class RepairRun {
   }
 
   /**
-   * Limits a commit in the console to the part of its dry run that still holds.
+   * Limits a commit to the part of its dry run that still holds.
    *
-   * @param shown the argument {@link SqlOperations#DRY_RUN}, or null
+   * @param shown what the dry run has shown. It is empty in the dry run itself, and null if the two
+   *     are not bound
    * @return whether anything is left to do
    */
-  boolean begin(String shown) {
+  boolean begin(String shown, boolean isInConsole) {
     if (!file.isRepair()) {
       return true;
     }
     start = transaction.createSavepoint();
-    isInConsole = shown != null;
+    this.isInConsole = isInConsole;
+    isBound = shown != null;
     if (Strings.isNullOrEmpty(shown)) {
       return true;
     }
@@ -97,11 +100,16 @@ final class RepairRun {
 
   /** Reads what the statement has changed and skipped. */
   Result end(List<Map<String, Object>> rows, boolean changed, boolean commit) {
-    Repair repair = Repair.read(jdbc, isInConsole);
+    Repair repair = Repair.read(jdbc, isBound);
+    if (isInConsole && repair != null && repair.count() > Repair.MAX_IN_CONSOLE) {
+      throw new IllegalArgumentException(
+          "The console repairs at most 100,000 events or messages at a time. Select fewer, or run the command twinbox, which has no such limit.");
+    }
     if (dryRun != null && !dryRun.covers(repair)) {
       transaction.setRollbackOnly();
-      return Result.ofNotes(
-          List.of("This would now change more than the dry run has shown, so nothing was done."));
+      return Result.refused(
+          List.of(
+              "This would now change more than the dry run has shown, so nothing was done. Repeat the dry run."));
     }
     RepairNotes read = new RepairNotes(List.of(), false, false);
     if (isAsked(rows)) {
@@ -122,6 +130,6 @@ final class RepairRun {
         read.missed(),
         changed,
         null,
-        repair == null ? null : repair.describe(jdbc, isInConsole && !commit));
+        repair == null ? null : repair.describe(jdbc, !commit, isBound));
   }
 }

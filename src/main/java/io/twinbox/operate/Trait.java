@@ -33,6 +33,8 @@ public enum Trait {
   ONE_QUERY,
   /** Another process carries it out, so it has the option --wait. */
   AWAITABLE,
+  /** It is a repair that cannot be undone, so it must not cover more than the operator has seen. */
+  IRREVERSIBLE,
   /** Without --ids, it leaves out messages that are still failing. */
   ONLY_DEAD_LETTERS;
 

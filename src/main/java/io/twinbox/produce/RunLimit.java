@@ -53,7 +53,7 @@ public record RunLimit(Long events, BigDecimal amount, String field) {
     }
     if (amount != null && run.amount().compareTo(amount.max(allowed.amount())) > 0) {
       reasons.add(
-          "the field %s adds up to %s in the new events, and %s allows %s"
+          "the field %s adds up to %s in the new events, without signs, and %s allows %s"
               .formatted(
                   field,
                   run.amount().toPlainString(),

@@ -467,6 +467,25 @@ class OpenFaultsTest extends TotalsTestBase {
   }
 
   @Test
+  void aClosedPeriodIsNotBalancedWhileTheLedgerLacksARowThatWasLoadedLater() throws IOException {
+    query(QUERY);
+    bookARecentRowWrongly();
+    jdbc.execute("DELETE FROM booking WHERE customer = 'recent'");
+    String until = "--until=" + daysAgo(1);
+    assertThat(result(until)).as("Its event has been applied").isEqualTo("not final");
+
+    row("recent", "EUR", null, "500", minutesAgo(10));
+    row("unread", "EUR", "1", null, minutesAgo(1));
+    assertThat(result(until)).isEqualTo("balanced");
+    assertThat(err.toString()).contains("do not filter by @until");
+
+    topicFile(
+        "revenue.totals.bigquery.sql",
+        "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage WHERE DATE '2020-01-01' < DATE(@until) GROUP BY 1");
+    assertThat(result(until)).as("Its business date is in the period").isEqualTo("not final");
+  }
+
+  @Test
   void aRunByHandWithANarrowedQueryEndsNoAlarm() throws IOException {
     query(QUERY);
     bookARecentRowWrongly();

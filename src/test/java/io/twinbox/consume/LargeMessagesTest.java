@@ -80,6 +80,42 @@ class LargeMessagesTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("long")
+  void aSmallMessageWhoseLookupExhaustsTheHeapBecomesADeadLetterAndTheOthersAreApplied()
+      throws IOException {
+    topicFile(
+        "handle.camel.yaml",
+        """
+        - from:
+            uri: direct:handle
+            steps:
+              - unmarshal: {json: {}}
+              - to: sql:SELECT repeat('x', 10000) FROM generate_series(1, CAST(:#rows AS int))?outputHeader=found
+              - to: sql:INSERT INTO effect VALUES (:#rows)
+        """);
+    publish("before", 10, "{\"rows\": 1}");
+    publish("fatal", 1, "{\"rows\": 100000}");
+    publish("after", 10, "{\"rows\": 1}");
+
+    for (int crash = 0; crash < 3; crash++) {
+      try (TwinboxProcess pod = pod(160)) {
+        assertThat(pod.exitCode()).isEqualTo(3);
+      }
+      // Skip the time until the heartbeat is missed, and the lost attempts are due again.
+      jdbc.execute(
+          "UPDATE twinbox_process SET seen_at = seen_at - interval '10 s'; UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE isfinite(due_at)");
+    }
+
+    try (TwinboxProcess pod = pod(160)) {
+      eventually()
+          .failFast(() -> assertThat(pod.output()).doesNotContain("java.lang.OutOfMemory"))
+          .until(() -> count("effect") == 20 && backlog() == 0);
+    }
+    assertThat(jdbc.queryForList("SELECT key FROM inbox_dead", String.class))
+        .containsExactly("fatal0");
+  }
+
+  @Test
   @Tag("slow")
   void aMessageThatExhaustsTheHeapIsADeadLetterAfterOneCrash() {
     publish("dense", 1, SMALL_OBJECTS);

@@ -35,7 +35,7 @@ class MessageSchedulerTest {
   }
 
   private void addStored(String key, String orderingKey) {
-    add(key, orderingKey, 0, new Delivery.Row(1, null, false));
+    add(key, orderingKey, 0, new Delivery.Row(1, null, false, false));
   }
 
   private void add(String key, String orderingKey, long memory, Delivery.Row row) {
@@ -204,8 +204,13 @@ class MessageSchedulerTest {
   }
 
   private static long needed(String payload) {
-    return new MessageMemory(null, Optional.empty())
-            .neededFor(ByteString.copyFromUtf8(payload), 200)
-        >> 20;
+    Delivery delivery =
+        new Delivery(
+            PubsubMessage.newBuilder().setData(ByteString.copyFromUtf8(payload)).build(),
+            "key",
+            null,
+            null);
+    new MessageMemory(null, Optional.empty(), new LastCrash(null)).estimate(delivery, 200);
+    return delivery.memory() >> 20;
   }
 }

@@ -67,6 +67,17 @@ class DatabaseFailureTest {
   }
 
   @Test
+  void aFailedLoginOfAnAddressWithoutAPasswordGetsAdviceAboutIam() {
+    MockEnvironment person =
+        new MockEnvironment().withProperty("spring.datasource.username", "ann@example.com");
+
+    assertThat(
+            DatabaseFailure.of(fatal("28P01", "password authentication failed"), person).advice())
+        .contains("IAM login")
+        .doesNotContain("PASSWORD");
+  }
+
+  @Test
   void aNumberInTheMessageIsNotTakenForAnSqlState() {
     String message = "28000 or 53300 may mean the event 1f08c2 or the message 3D000";
     assertThat(explain(fatal("22023", message))).endsWith(message);

@@ -11,6 +11,7 @@ import io.twinbox.serve.SampleServices;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -132,10 +134,10 @@ class ConsoleInBrowserTest extends TwinboxTest {
         press("Show what the service said");
         see(reason.formatted(MARKUP, "(hidden)"));
 
-        // The key now selects another event, so the list has to show the id.
+        // The key now selects another event, so the link has to use the id.
         jdbc.queryForObject(emit, String.class, "service");
         press("Failures");
-        press(refund);
+        find(By.xpath("//a[. = 'INV-1'][contains(@href, '%s')]".formatted(refund)));
         assertThat(errors()).isEmpty();
       }
     } finally {
@@ -167,6 +169,10 @@ class ConsoleInBrowserTest extends TwinboxTest {
       see("context=warehouse,type=routes,name=\"handle\"", "housekeeping");
       assertThat(find(By.className("react-flow__node")).getAttribute("textContent"))
           .contains("direct:handle");
+      press("JMX");
+      eventually().until(() -> browser.getCurrentUrl().contains("/jmx/attributes?nid="));
+      browser.navigate().back();
+      eventually().until(() -> browser.getCurrentUrl().contains("/camel/"));
       assertThat(errors()).isEmpty();
     } finally {
       browser.quit();
@@ -194,7 +200,15 @@ class ConsoleInBrowserTest extends TwinboxTest {
       discardWhileTheOtherReplays(first, second);
       resumeWhileTheOtherPauses(first, second);
       reachEveryGroupAndRepair();
+      callAgainAfterTheOtherHas(first, second);
+      acceptWhileTheOtherReconciles(first);
       assertThat(errors()).isEmpty();
+
+      press("JMX");
+      find(By.className("pf-v6-c-tree-view"));
+      twinbox.close();
+      eventually().until(() -> !browser.findElements(By.className("twinbox-offline")).isEmpty());
+      screenshot("offline");
     } finally {
       browser.quit();
     }
@@ -254,6 +268,75 @@ class ConsoleInBrowserTest extends TwinboxTest {
     see("Nothing was changed", "The pause has changed since the dry run");
     assertThat(count("twinbox_pause")).isOne();
     press("Close");
+
+    find(By.cssSelector("[aria-label='Resume ledger']")).sendKeys(Keys.ENTER);
+    find(By.id("twinbox-pause-0")).sendKeys(Keys.SPACE);
+    see("ledger stays paused: 'wrong prices'");
+    screenshot("resume");
+    commit("1 resumed");
+    assertThat(count("twinbox_pause WHERE reason = 'wrong prices'")).isOne();
+  }
+
+  private void callAgainAfterTheOtherHas(String first, String second) {
+    jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
+    jdbc.update(DEAD_LETTERS, new String[] {"INV-9"}, "The service answered 504");
+    jdbc.execute(
+        "INSERT INTO transactional_inbox_call (consumer, idempotency_key) SELECT consumer, idempotency_key FROM transactional_inbox_dead_letter");
+    String key = jdbc.queryForObject("SELECT key FROM inbox_dead", String.class);
+    for (String window : List.of(second, first)) {
+      browser.switchTo().window(window);
+      browser.get(browser.getCurrentUrl().replaceFirst("/twinbox/.*", "/twinbox/failures"));
+      press("The service answered 504");
+      find(By.cssSelector(".twinbox input[type=checkbox]")).sendKeys(Keys.SPACE);
+    }
+    press("Call again with a new key");
+    see("Look up the idempotency key " + key + " at");
+    find(By.id("twinbox-reason")).sendKeys("not found", Keys.ENTER);
+    see("will be tried again");
+    press("Close");
+    // The response to that call is lost too.
+    jdbc.execute(
+        "UPDATE transactional_inbox_call SET open_calls = 1; UPDATE transactional_inbox_dead_letter SET replay = false, due_at = 'infinity'");
+
+    browser.switchTo().window(second);
+    press("Call again with a new key");
+    see("Look up the idempotency key " + key + "/2 at");
+    screenshot("call-again");
+    browser.navigate().back();
+    eventually().until(() -> browser.findElements(By.cssSelector("[role=dialog]")).isEmpty());
+  }
+
+  private void acceptWhileTheOtherReconciles(String window) {
+    String record =
+        """
+        INSERT INTO reconcile_result (topic_name, consumer, name, scheduled, since, until, result, groups, differing, totals, examples, bytes_billed)
+        SELECT 'orders', 'ledger', 'revenue', true, '2026-01-01Z', '2026-02-01Z', 'different', 9, 1, amounts, amounts, 0
+        FROM CAST(? AS text) AS amount,
+             jsonb_build_array(jsonb_build_object('group', jsonb_build_object('customer', 'C-1'), 'column', 'total', 'postgres', amount, 'difference', amount)) AS amounts
+        """;
+    jdbc.update(record, "0.01");
+    browser.switchTo().window(window);
+    press("Overview");
+    press("accept them");
+    press("Dry run");
+    see("Differences: C-1 total none in BigQuery, 0.01 in PostgreSQL");
+    screenshot("accept");
+
+    jdbc.update(record, "5000.01");
+    find(By.id("twinbox-reason")).sendKeys("a cent", Keys.ENTER);
+
+    see("Nothing was changed", "more than the dry run has shown");
+    assertThat(count("reconcile_open")).isEqualTo(2);
+  }
+
+  private void screenshot(String name) {
+    try {
+      Files.write(
+          Files.createDirectories(Path.of("target/screenshots")).resolve(name + ".png"),
+          browser.getScreenshotAs(OutputType.BYTES));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void reachEveryGroupAndRepair() {
@@ -269,6 +352,10 @@ class ConsoleInBrowserTest extends TwinboxTest {
       see(next + " to ");
     }
     see("201 to 221 of 221");
+    press("Unknown customer");
+    see("1 message in ledger");
+    browser.navigate().back();
+    see("201 to 221 of 221");
     find(By.cssSelector(".twinbox-pages input")).sendKeys("cus_1219", Keys.ENTER);
     press("Unknown customer cus_bcbj");
     see("1 message in ledger", "cus_1219");
@@ -277,7 +364,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
     see("It has moved here", "failing");
 
     press("Audit trail");
-    see("1 to 50 of 124");
+    see("1 to 50 of 125");
     find(By.cssSelector(".twinbox-pages input")).sendKeys("2028 0012", Keys.ENTER);
     see("inbox_discardShow the outcomeledgerINC-72028 0012; INV-3");
   }

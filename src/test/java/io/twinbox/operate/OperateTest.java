@@ -309,6 +309,16 @@ class OperateTest extends DeployedTest {
   }
 
   @Test
+  void aPageThatIsReloadedWithAnOldPasswordLeadsToTheLogin() {
+    HttpResponse<String> response =
+        send(
+            to("/actuator/hawtio/twinbox")
+                .headers("Accept", "text/html", "Authorization", "Basic b2xkOm9sZA=="));
+
+    assertThat(response.headers().firstValue("Location")).get().asString().endsWith("/login");
+  }
+
+  @Test
   void aScriptIsAskedForBasicCredentialsButAnOldTabIsNot() {
     for (String path : List.of("/actuator/prometheus", "/actuator/jolokia")) {
       assertThat(get(path, "Accept", "*/*").headers().map()).containsKey("www-authenticate");
@@ -400,7 +410,7 @@ class OperateTest extends DeployedTest {
             .POST(HttpRequest.BodyPublishers.ofString("{\"type\":\"version\"}"));
     assertThat(send(forged).statusCode()).isEqualTo(403);
     String link = "/actuator/jolokia/exec/io.twinbox:type=Operations/status";
-    assertThat(JSON.readTree(get(link, login()).body()).get("status")).hasToString("403");
+    assertThat(JSON.readTree(get(link, login()).body()).get("status")).hasToString("405");
   }
 
   @Test

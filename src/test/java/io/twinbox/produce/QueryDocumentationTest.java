@@ -123,7 +123,7 @@ class QueryDocumentationTest extends ProduceFixture {
 
   @Test
   void aSumHasAllItsRowsAlthoughTheyArriveHoursApart() throws IOException {
-    recipe("HAVING");
+    recipe("HAVING MAX");
     load("U-1", 1, "2026-01-05", 10, "2026-01-05T08");
     run();
     load("U-2", 1, "2026-01-05", 32, "2026-01-05T12");
@@ -172,7 +172,7 @@ class QueryDocumentationTest extends ProduceFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"HAVING, total, 42, 47", "LAST_DAY, amount, 42, 5", "LAG, amount, 10 32, 5"})
+  @CsvSource({"HAVING MAX, total, 42, 47", "LAST_DAY, amount, 42, 5", "LAG, amount, 10 32, 5"})
   void aReloadSendsNothingAgainAndALateRowIsStillSentOnce(
       String recipe, String field, String before, String late) throws IOException {
     recipe(recipe);

@@ -77,12 +77,13 @@ public final class Comparison {
   }
 
   /** Compares the expected and the actual totals, which must already be in twinbox_amount. */
-  void run(Settlement settled, Instant until) {
+  void run(Settlement settled, Instant until, boolean mayBeLater) {
     int currency = columns.groups().indexOf(CURRENCY);
     MapSqlParameterSource facts =
         settled
             .facts()
             .addValue("period_until", Timestamp.from(until))
+            .addValue("may_be_later", mayBeLater)
             .addValue("pair", pair.name())
             .addValue(CURRENCY, currency + 1);
     jdbc.update(

@@ -59,6 +59,7 @@ public record Settlement(MapSqlParameterSource facts) {
                 .addValue("lookback", settings.getProperty("twinbox.produce.lookback"))
                 .addValue("retention_days", SubscriptionProperties.of(settings).days())
                 .addValue("period", period, Types.OTHER)
+                .addValue("has_chosen_until", until != null)
                 .addValue("chosen_from", from, Types.OTHER))
         .read(inbox, "consumer")
         .read(outbox, "start")

@@ -265,7 +265,14 @@ public final class TotalsReconciler {
       amounts.copy(expected, report);
       isUsed = isUsed.or(expected::uses);
     }
-    amounts.run(settled, until);
+    // If somebody asks for a closed period, each group that the totals select for it belongs to it.
+    boolean isClosed = settled.is("has_chosen_until");
+    amounts.run(settled, until, !(isClosed && isUsed.test(Token.UNTIL)));
+    if (isClosed && !isUsed.test(Token.UNTIL)) {
+      report.accept(
+          "The totals named %s do not filter by @until, so they cover later rows too."
+              .formatted(pair.name()));
+    }
     Instant start =
         amounts.counts().earlier() > 0
             ? Comparators.min(since, settled.time("consumer_origin"))
