@@ -1190,7 +1190,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Claims the stored messages that are due or marked for replay. Also returns the later messages with the same ordering
 --   keys. A claim holds no lock. It counts an attempt and postpones the message by a minute or two, so a message that keeps
 --   crashing its process eventually becomes a dead letter.
---   Defined in V6.
+--   Defined in V6, V75.
 
 -- inbox_time(attributes json, name text) RETURNS timestamptz
 --   Returns the timestamp in a stored message's attribute, or NULL if the attribute is missing. An invalid timestamp counts
@@ -1665,7 +1665,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Splits an operator's list of ids, but keeps a line whole if it is a known key. Fails if a key would be split into ids
 --   that select something else. A line such as "ACME, Inc." may also be the key of an event that does not exist, so it is a
 --   list only if all of its parts are known. For a repair that cannot be undone, the same holds without the space.
---   Defined in V67, V68, V69, V74.
+--   Defined in V67, V68, V69, V74, V75.
 
 -- twinbox_is_held(its_consumer text) RETURNS boolean
 --   Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has
@@ -1752,7 +1752,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns 0 if there was none.
 -- twinbox_resume(its_part text, its_name text, why text) RETURNS bigint
 --   Ends a single pause, and refuses several.
---   Defined in V36, V74.
+--   Defined in V36, V74, V75.
 
 -- twinbox_retire(its_name text, why text) RETURNS bigint
 --   Stops watching a consumer, or a query named TOPIC/SOURCE, until it runs again. Inbox keys, names and watermarks stay, so

@@ -733,11 +733,13 @@ BEGIN
         AND earlier.ordering_key = l.ordering_key
         AND earlier.id < l.id
         AND earlier.discarded_at IS NULL);
-  -- If a process died during a message's last allowed attempt, the message is still due for a retry. Make it a dead letter instead.
+  -- If a process died during a message's last allowed attempt, the message is still due for a retry. Make it a dead letter instead, unless it
+  -- has never failed and this was its only attempt.
   UPDATE transactional_inbox_dead_letter
-  SET due_at = 'infinity'
+  SET due_at = 'infinity', last_dead_at = now()
   WHERE id = ANY (due)
     AND attempts >= max_attempts
+    AND attempts + failures > 1
     AND NOT replay;
   due := ARRAY(
     SELECT id

@@ -691,10 +691,12 @@ AS $$
     WHERE EXISTS (SELECT FROM twinbox_readings(topic, source, its_consumer, key_parts, ARRAY(SELECT twinbox_split(key))) WHERE is_known)
     UNION ALL
     SELECT line, format(' that does not exist, because %L is unknown', unknown)
-    FROM sorted, LATERAL (SELECT min(given) FILTER (WHERE NOT is_known) AS unknown, bool_or(is_known AND twinbox_uuid(given) IS NULL AND value = given) AS selects
+    FROM sorted, LATERAL (SELECT min(given) FILTER (WHERE NOT is_known) AS unknown, bool_or(is_known AND twinbox_uuid(given) IS NULL AND value = given) AS selects,
+                               bool_or(twinbox_uuid(given) IS NULL AND value = given AND NOT starts_with(given, 'group-')) AS has_key
                         FROM twinbox_readings(topic, source, its_consumer, key_parts, ARRAY(SELECT twinbox_split(line)))) AS parts
     WHERE line ~ CASE current_setting('twinbox.is_irreversible', true) WHEN 'true' THEN ',' ELSE ', +\S' END
-      AND sorted.key IS NULL AND selects AND unknown IS NOT NULL
+      AND sorted.key IS NULL AND unknown IS NOT NULL
+      AND (selects OR has_key AND line ~ ', +\S' AND current_setting('twinbox.is_irreversible', true) = 'true')
   )
   SELECT ARRAY(SELECT key FROM sorted WHERE key IS NOT NULL ORDER BY n)
          || ARRAY(SELECT twinbox_split(string_agg(line, E'\n' ORDER BY n)) FROM sorted WHERE key IS NULL)
@@ -1257,6 +1259,8 @@ DECLARE
 BEGIN
   IF its_pause IS NULL AND jsonb_array_length(all_pauses) > 1 THEN
     RAISE EXCEPTION '% has several pauses, so nothing was done: %. Name yours by its reason, with --pause.', its_name, listed USING ERRCODE = 'invalid_parameter_value';
+  ELSIF others = all_pauses AND NOT EXISTS (SELECT FROM twinbox_audit WHERE action = 'pause' AND reason = btrim(its_pause)) THEN
+    RAISE EXCEPTION 'No pause has had this name. % stays paused: %.', its_name, listed USING ERRCODE = 'invalid_parameter_value';
   ELSIF others IS NULL THEN
     DELETE FROM twinbox_pause WHERE (part, name) = (its_part, its_name) AND all_pauses IS NOT NULL;
   ELSE

@@ -31,6 +31,8 @@ public record Repair(
     List<String> ids,
     List<Item> first,
     List<String> versions) {
+  static final Repair NONE = new Repair(0, "", 0, List.of(), List.of(), List.of());
+
   private static final int NAMED = 20;
 
   /** The console sends all ids back with its commit, which must fit into a request. */

@@ -6,8 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
@@ -23,6 +26,8 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
   private static final Pattern GROUP = Pattern.compile("group-[0-9a-f]{1,12}\\b");
+
+  private static final Pattern LISTED_GROUP = Pattern.compile(GROUP + "-(\\d{1,12})-");
 
   private static final String ONLY_DEAD_LETTERS =
       " Without --ids, this repair covers only dead letters. For messages that are still failing, run failures, and pass their group as --ids.";
@@ -141,6 +146,18 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
       lines.add("Skipped %d more.".formatted(more));
     }
     return List.copyOf(lines);
+  }
+
+  /** Says if a group's id has selected fewer members than its listing had. */
+  static Optional<String> leftGroup(
+      MapSqlParameterSource parameters, RepairNotes notes, Repair repair) {
+    Matcher group = LISTED_GROUP.matcher(Objects.toString(parameters.getValues().get("ids"), ""));
+    long listed = group.results().mapToLong(id -> Long.parseLong(id.group(1))).sum();
+    return repair == null || notes.skipped || repair.count() >= listed
+        ? Optional.empty()
+        : Optional.of(
+            "%d of the listed failures have been repaired, or have failed again since, and were left alone. Run failures again."
+                .formatted(listed - repair.count()));
   }
 
   /** Says why a commit leaves out what has changed since its dry run. */

@@ -111,6 +111,10 @@ final class RepairRun {
           List.of(
               "This would now change more than the dry run has shown, so nothing was done. Repeat the dry run."));
     }
+    if (repair == null && dryRun != null && dryRun.count() > 0 && !isInConsole) {
+      notes.add("Nothing of that is left to do. Repeat the dry run.");
+      return Result.refused(notes);
+    }
     RepairNotes read = new RepairNotes(List.of(), false, false);
     if (isAsked(rows)) {
       String asked = (String) SqlOperations.hide(rows, ASKED);
@@ -119,6 +123,7 @@ final class RepairRun {
       }
       read = RepairNotes.read(jdbc, parameters, file.name(), asked);
       notes.addAll(read.lines());
+      RepairNotes.leftGroup(parameters, read, repair).ifPresent(notes::add);
     }
     if (!commit) {
       transaction.rollbackToSavepoint(start);

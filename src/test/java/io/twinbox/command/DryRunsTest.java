@@ -117,6 +117,38 @@ class DryRunsTest extends CommandTestBase {
   }
 
   @Test
+  void aCommitFailsIfItsDryRunWasEmptyOrHasNothingLeftToDo() {
+    String change = "SELECT outbox_put('orders', 'z', event_key => ?, source => 'shop')";
+    run("accept-changed", "--reason=why");
+    repair("accept-changed --ids=A-1007");
+    jdbc.queryForList(change, "sent");
+    assertThat(commit("accept-changed")).isOne();
+
+    repair("accept-changed");
+    run("accept-changed", "--reason=why");
+    jdbc.queryForList(change, "A-1007");
+    settings.put("twinbox.consumer", "");
+    assertThat(commit("accept-changed")).isOne();
+    assertThat(count("produce_changed WHERE accepted_hash IS DISTINCT FROM payload_hash")).isOne();
+  }
+
+  @Test
+  void aMisspelledKeyWithACommaIsNotErasedInParts() {
+    assertThat(run("erase", "--ids=Doe, Jnae", "--reason=why", "--yes")).isOne();
+    assertThat(err.toString()).contains("ambiguous");
+    assertThat(count("twinbox_audit WHERE action = 'erase'")).isZero();
+  }
+
+  @Test
+  void oneCrashDoesNotMakeADeadLetterOfAMessageThatHasNeverFailed() {
+    jdbc.execute(
+        "UPDATE transactional_inbox_dead_letter SET failures = 0, due_at = now() WHERE id = 2");
+
+    assertThat(jdbc.queryForList("SELECT id FROM inbox_take('ledger', 1, 10)", Long.class))
+        .containsExactly(2L);
+  }
+
+  @Test
   void aCommandLeavesACallAloneThatHasAnotherKeyThanInItsDryRun() {
     run("call-never-made", "--ids=unknown", "--reason=why");
     assertThat(err.toString()).contains("Look up the idempotency key unknown at");
@@ -154,6 +186,7 @@ class DryRunsTest extends CommandTestBase {
 
     assertThat(rows("failure-group --group=" + group, "key")).containsExactly("b", "c");
     repair("inbox-discard --ids=" + group);
+    assertThat(err.toString()).contains("1 of the listed failures");
     repair("inbox-discard --ids=" + group);
 
     assertThat(
@@ -189,6 +222,7 @@ class DryRunsTest extends CommandTestBase {
 
     assertThat(commit("resume --part=dispatch")).isNotZero();
     assertThat(err.toString()).contains("'INC-1' by", "'deploy 17' by", "--pause");
+    assertThat(commit("resume --part=dispatch --pause=deplyo")).isNotZero();
     for (int repeat = 0; repeat < 2; repeat++) {
       assertThat(run("resume", "--part=dispatch", "--pause=deploy 17", "--reason=done", "--yes"))
           .isZero();
