@@ -213,6 +213,15 @@ final class OnCall {
       commit("reconcile-accept", advice);
     } else if (advice.contains("If the amounts still differ") && out.contains("Different")) {
       correctLedger((Ledger) part);
+    } else if (advice.contains("a shorter time range")
+        && trouble().stream().anyMatch(it -> it.get("advice").asText().equals(advice))) {
+      for (Source source : project.sourcesOf(part)) {
+        if (source.pod != null
+            && source.schedule != null
+            && !source.schedule.equals(Project.ON_DEMAND)) {
+          run("twinbox produce --topic=%s --source=%s".formatted(source.topic, source.name));
+        }
+      }
     }
   }
 

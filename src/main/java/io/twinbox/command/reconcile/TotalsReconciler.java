@@ -140,7 +140,9 @@ public final class TotalsReconciler {
       balance =
           isHeldBack
               ? comparePastRareQuery(pair, settledAt, ahead)
-              : compare(pair, settledAt, endsWhereSettled && settled.is("is_behind"));
+              : endsWhereSettled
+                  ? compareSettled(pair, settledAt)
+                  : compare(pair, settledAt, false);
       if (followError != null && balance.result() != Result.DIFFERENT) {
         throw new IllegalStateException(
             "No amounts were found to differ, but the events could not be followed: "
@@ -189,6 +191,23 @@ public final class TotalsReconciler {
   /** Returns the columns that say whether a run that compared nothing needs an operator. */
   public static Map<String, Object> nothingCompared(boolean hadEvents) {
     return hadEvents ? Map.of("findings", List.of("nothing compared")) : Map.of("is_excused", true);
+  }
+
+  /**
+   * The settled range can shrink, as with a longer lookback. A difference beyond its end could then
+   * not be resolved, so try its range first. Equal totals are final if nothing is in flight.
+   */
+  private Balance compareSettled(TotalsFiles pair, Instant settledAt) throws InterruptedException {
+    Instant open = settled.time("different_until");
+    if (open != null && open.isAfter(settledAt) && settled.is("is_idle")) {
+      until = open;
+      Balance longer = compare(pair, settledAt, settled.is("is_behind"));
+      if (longer.result() == Result.BALANCED) {
+        return longer;
+      }
+      until = settledAt;
+    }
+    return compare(pair, settledAt, settled.is("is_behind"));
   }
 
   /**
