@@ -1748,11 +1748,11 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V28.
 
 -- twinbox_resume(its_part text, its_name text, its_pause text, why text) RETURNS bigint
---   Ends the pause that has the given reason, and no other. If that is NULL, it ends a single pause, and refuses several.
---   Returns 0 if there was none.
+--   Ends the pause whose reason is its_pause, or begins with that and a colon. If its_pause is NULL, it ends a single pause,
+--   and refuses several. Returns 0 if there was none.
 -- twinbox_resume(its_part text, its_name text, why text) RETURNS bigint
 --   Ends a single pause, and refuses several.
---   Defined in V36, V74, V75.
+--   Defined in V36, V74, V75, V76.
 
 -- twinbox_retire(its_name text, why text) RETURNS bigint
 --   Stops watching a consumer, or a query named TOPIC/SOURCE, until it runs again. Inbox keys, names and watermarks stay, so

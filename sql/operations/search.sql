@@ -39,7 +39,8 @@ exact AS (
   SELECT id
   FROM (SELECT event FROM named WHERE kind <> 'stored' UNION SELECT id FROM pubsub_outbox WHERE ordering_key = :for
         UNION SELECT id FROM pubsub_outbox_scheduled WHERE ordering_key = :for
-        UNION SELECT event FROM received WHERE id IS NOT NULL UNION SELECT id FROM changed WHERE :for IN (event_key, 'event:' || event_key)) AS found (id),
+        UNION SELECT event FROM received WHERE id IS NOT NULL
+        UNION SELECT id FROM changed WHERE :for IN (event_key, 'event:' || event_key) AND topic_name IN (TABLE topic)) AS found (id),
        outbox_origin(id)
   WHERE topic_name IN (TABLE topic) OR topic_name IS NOT NULL AND (TABLE selected) IS NULL
 ),

@@ -173,7 +173,7 @@ class AtMostOnceTest extends TwinboxTest {
 
     assertThat(service.requests()).hasSize(1);
     assertThat(onlyGroup())
-        .containsEntry("group", group.get("group"))
+        .containsEntry("repairs", group.get("repairs"))
         .containsEntry("error", group.get("error"));
   }
 

@@ -184,7 +184,7 @@ class EraseTest extends CommandTestBase {
     storeEvent("stock", null, inPubSub);
 
     for (int run = 0; run < 2; run++) {
-      assertThat(repair("erase --ids=O-1,O-2,O-3").lines().skip(1))
+      assertThat(repair("erase --ids O-1 O-2 O-3").lines().skip(1))
           .containsExactly("O-1 erased", "O-2 erased", "O-3 erased");
       assertThat(tablesWithHerName()).isEmpty();
     }
@@ -241,7 +241,7 @@ class EraseTest extends CommandTestBase {
     jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', 'O-2')");
 
     for (int run = 0; run < 2; run++) {
-      assertThat(repair("erase --ids=O-1,O-2,O-3,event:E-4").replaceAll("\\s+", " "))
+      assertThat(repair("erase --ids O-1 O-2 O-3 event:E-4").replaceAll("\\s+", " "))
           .contains(
               "its outbox is in another database. Run erase --ids=%s there".formatted(event),
               "erased here, but no event in this outbox has its key",

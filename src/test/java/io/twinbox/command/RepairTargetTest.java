@@ -148,7 +148,7 @@ class RepairTargetTest extends CommandTestBase {
 
     repair("outbox-discard --ids=" + event);
     repair("inbox-replay");
-    repair("call-answer --answer=a --id=E1,E2");
+    repair("call-answer --answer=a --id=E1\nE2");
     for (String id : List.of("stored:1", "E1", group)) {
       repair("inbox-replay --ids=" + id);
     }

@@ -192,6 +192,7 @@ class RestoreTest extends RestoreTestBase {
       repair("inbox-history " + time.group());
     }
     assertThat(run(printed.group(1).split(" "))).as("%s", err).isZero();
+    repair("resume --pause=restore");
     repair("resume");
     String file = export(Stream.of(charged + ",paid"));
     assertThat(commit("call-settle --others=make --complete-since=2020-01-01 " + file))

@@ -260,10 +260,8 @@ class PersonalLoginTest extends TwinboxTest {
       assertThat(vic.get(path.replaceFirst("/$", "") + "/exec/io.twinbox:type=Operations/wipe"))
           .matches(link -> link.statusCode() == 403 || link.body().contains("\"status\":403"));
     }
-    // Jolokia does not apply its access rules to JMX notifications. So check that it offers no way
-    // to receive them.
-    assertThat(vic.value(Map.of("type", "notification", "command", "register")).get("backend"))
-        .isEmpty();
+    assertThat(vic.post(JOLOKIA, Map.of("type", "notification", "command", "register")).body())
+        .contains("\"status\":403");
     assertThat(vic.post(JOLOKIA, requests.get(0)).body()).contains(REFUSAL);
     assertThat(
             vic.post(JOLOKIA, Map.of("type", "read", "mbean", route, "attribute", "State")).body())

@@ -169,6 +169,12 @@ class ReleasedDatabasesTest extends TwinboxTest {
     // Republish all events, and check that none is applied twice.
     eventually()
         .until(() -> pubSub.backlog("projects/promises/subscriptions/invoices-ledger") == 0);
+    // The dump's replayed messages are applied at their own pace.
+    eventually()
+        .until(() ->
+            count(
+                    "inbox_message WHERE consumer = 'ledger' AND state <> 'discarded' AND (replay OR state = 'due')")
+                == 0);
     long applied = count("ledger_entry");
     assertThat(applied).isGreaterThan(ledger);
     int published = publishedIds().size();

@@ -67,7 +67,7 @@ final class RestoreAdvice {
     String restore =
         "%s inbox-restore --backup=%s --stopped=%s --restored %s"
             .formatted(program, database.backup(), database.until(), commit);
-    String resume = "%s resume %s".formatted(program, commit);
+    String resume = "%s resume --pause=restore %s".formatted(program, commit);
     steps.add(
         "Bring back the events of %s:%n  %s%n  %s".formatted(consumer.name(), restore, resume));
     return restore + " && " + resume;

@@ -211,7 +211,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (problem != null && commit.isConfirmed()) {
         database.pause(
             consumer.name(),
-            "restore has not stored its lost events, because %s. Its commands: %s"
+            "restore: its lost events are not stored, because %s. Its commands: %s"
                 .formatted(problem, advice.bringBack(consumer, database)));
       }
     }
