@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests that a repair acts on what its listing or its dry run has shown, and on nothing else. */
+@Tag("slow")
 class DryRunsTest extends CommandTestBase {
 
   /** Each repair with its arguments, and what happens between its dry run and its commit. */
