@@ -211,11 +211,11 @@ class DryRunsTest extends CommandTestBase {
 
   @Test
   void aLongErrorFallsIntoOneGroupWhateverTheLengthOfItsNumbers() throws IOException {
-    for (String id : List.of("7", "7000000")) {
+    for (String id : List.of("7", "7000", "7000000")) {
       fail(id, "infinity", "Invoice " + id + " is wrong. ".repeat(50));
     }
 
-    assertThat(rows("failures", "count").getFirst()).isEqualTo("2");
+    assertThat(rows("failures", "count").getFirst()).isEqualTo("3");
   }
 
   @Test
