@@ -55,6 +55,7 @@ nav:
           - reconcile.md
       - Other events:
           - emit-from-a-service.md
+          - receive-webhooks.md
           - other-publishers.md
       - Calls:
           - tutorial.md

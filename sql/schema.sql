@@ -203,6 +203,24 @@ CREATE TABLE pubsub_outbox_source (
   CONSTRAINT pubsub_outbox_source_pkey PRIMARY KEY (topic_name, hash)
 );
 
+-- What the processes that receive a topic's webhooks have reported.
+CREATE TABLE receive_status (
+  topic_name text COLLATE "C" NOT NULL,
+  source text NOT NULL,
+  -- Short hashes of the secrets in use.
+  secrets text[] NOT NULL,
+  seen_at timestamptz NOT NULL DEFAULT now(),
+  accepted_at timestamptz,
+  -- How many requests have been refused, for each reason.
+  refused jsonb NOT NULL DEFAULT '{}'::jsonb,
+  refused_at timestamptz,
+  -- Since when every request with the header of a signature has been refused.
+  refusing_since timestamptz,
+  -- Signed requests that could not become events, and that no operator has accepted yet.
+  unusable bigint NOT NULL DEFAULT 0,
+  CONSTRAINT receive_status_pkey PRIMARY KEY (topic_name)
+);
+
 -- The pairs of totals that a consumer's maintain has found in its folder.
 CREATE TABLE reconcile_pair (
   consumer text COLLATE "C" NOT NULL,
@@ -902,8 +920,8 @@ SELECT held_at, active_at AS backup, cause, released,
 FROM twinbox_database
 WHERE held_at IS NOT NULL;
 
--- Lists the consumers and the queries that this database knows, and when each last showed a sign of life. A query's name
--- is TOPIC/SOURCE. Any sign of life ends a retirement.
+-- Lists the consumers, queries and receivers that this database knows, and when each last showed a sign of life. The name
+-- of a query or a receiver is TOPIC/SOURCE. Any sign of life ends a retirement.
 CREATE VIEW twinbox_part AS
 SELECT part, name, seen_at, is_retired, is_silent AND NOT is_retired AS is_missing
 FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM twinbox_process WHERE part = 'consume' AND name = consumer)),
@@ -918,7 +936,10 @@ FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM tw
                AND (bool_or(is_watched) OR EXISTS (SELECT FROM reconcile_pair WHERE consumer = topic || '/' || source AND scheduled_since IS NOT NULL)), false
       FROM (SELECT name, source, seen_at, is_watched FROM twinbox_tick WHERE job = 'produce'
             UNION ALL SELECT topic_name, source, NULL, false FROM produce_watermark) AS known (topic, source, seen_at, is_watched)
-      GROUP BY topic, source) AS known (part, name, seen_at, is_silent, is_maintained)
+      GROUP BY topic, source
+      UNION ALL
+      SELECT 'receive', topic_name || '/' || source, seen_at, seen_at < now() - interval '5 minutes', false
+      FROM receive_status) AS known (part, name, seen_at, is_silent, is_maintained)
 LEFT JOIN twinbox_retirement USING (part, name)
 CROSS JOIN coalesce(retired_at >= coalesce(seen_at, retired_at) AND NOT is_maintained, false) AS is_retired;
 
@@ -1222,8 +1243,8 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- outbox_compare_content(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, its_attributes jsonb) RETURNS void
 --   Warns, and adds a row to produce_changed, if an existing event is emitted again with another payload or other
---   attributes. Neither is published.
---   Defined in V73.
+--   attributes. Neither is published. If the payload is NULL, only the attributes are compared.
+--   Defined in V73, V77.
 
 -- outbox_count_unpublished(topic text) RETURNS bigint
 --   Counts the events of a topic that are scheduled, waiting to be published, or dead.
@@ -1311,6 +1332,11 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Emits an event with a text payload, which is published as UTF-8.
 -- outbox_put(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 --   Defined in V1, V5, V10, V17, V47, V54, V69, V73.
+
+-- outbox_receive(topic text, source text, event_key text, payload bytea, attributes jsonb) RETURNS uuid
+--   Emits a webhook's event like outbox_put, and returns its id. A sender may change the body when it repeats a request, so
+--   only other attributes make a repeat a changed row.
+--   Defined in V77.
 
 -- outbox_refusal(topic text, payload bytea, attributes jsonb, ordering_key text) RETURNS text
 --   Returns why Pub/Sub would reject an event, or NULL if the event is valid. The limits are those of
@@ -1474,6 +1500,25 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- pubsub_outbox_keep_queued() RETURNS trigger
 --   Defined in V22, V55, V62.
+
+-- receive_accept(topic text, reason text) RETURNS bigint
+--   Ends the alarms about a topic's refused webhooks. The counts stay.
+--   Defined in V77.
+
+-- receive_recall_sources(topic text) RETURNS void
+--   Before a topic receives its first webhook, records the sources with which services have emitted its events. One may be
+--   an earlier receiver, whose events would look new under another source.
+--   Defined in V77.
+
+-- receive_report(topic text, its_source text, its_secrets text[], counts jsonb) RETURNS void
+--   Records that a topic's receiver is running, and adds what it has counted since its last report, such as {"accepted": 9,
+--   "no key": 1}.
+--   Defined in V77.
+
+-- receive_start(topic text, its_source text, its_secrets text[]) RETURNS text
+--   Returns another topic whose running receiver has one of these secrets. If there is none, records that this topic's
+--   receiver has started.
+--   Defined in V77.
 
 -- reconcile_accept(its_consumer text, its_name text, why text) RETURNS bigint
 --   Records that an operator accepts what `reconcile` has found in a pair of totals or, with an empty name, in a folder's
@@ -1814,4 +1859,4 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Locks what a repair would change, and returns a hash of each part's state. A commit changes only the parts whose hash is
 --   that of the dry run. An automatic retry that fails in the same way leaves the hash as it is, unless the operator says
 --   that no attempt has had an effect.
---   Defined in V67, V68, V74.
+--   Defined in V67, V68, V74, V77.

@@ -77,6 +77,7 @@ $$;
 
 -- ==== outbox_compare_content
 -- Warns, and adds a row to produce_changed, if an existing event is emitted again with another payload or other attributes. Neither is published.
+-- If the payload is NULL, only the attributes are compared.
 
 CREATE OR REPLACE FUNCTION outbox_compare_content(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, its_attributes jsonb)
 RETURNS void
@@ -91,7 +92,8 @@ BEGIN
         UNION ALL
         SELECT substr(sha256(payload), 1, 16) FROM pubsub_outbox_scheduled WHERE id = event_id
         LIMIT 1) AS known,
-       produce_content_hash(substr(sha256(its_payload), 1, 16), outbox_attributes_hash(its_attributes), produce_known_attributes(event_id)) AS content
+       produce_content_hash(coalesce(substr(sha256(its_payload), 1, 16), known.hash), outbox_attributes_hash(its_attributes),
+                            produce_known_attributes(event_id)) AS content
   WHERE known.hash <> content
   ON CONFLICT ON CONSTRAINT produce_changed_pkey
   DO UPDATE SET payload_hash = excluded.payload_hash, refused_due_at = NULL, last_seen_at = now(), times_seen = changed.times_seen + 1;
@@ -516,6 +518,30 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   SELECT outbox_put(topic, convert_to(payload, 'UTF8'), attributes, ordering_key, event_key, source)
+$$;
+
+-- ==== outbox_receive
+-- Emits a webhook's event like outbox_put, and returns its id. A sender may change the body when it repeats a request, so only other attributes
+-- make a repeat a changed row.
+
+CREATE OR REPLACE FUNCTION outbox_receive(topic text, source text, event_key text, payload bytea, attributes jsonb)
+RETURNS uuid
+LANGUAGE plpgsql
+SECURITY DEFINER
+SET search_path FROM CURRENT
+AS $$
+DECLARE
+  event_id CONSTANT uuid := outbox_event_id(topic, source, event_key);
+BEGIN
+  INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes)
+  SELECT event_id, topic, source, event_key, payload, attributes
+  WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done AS done WHERE done.id = event_id)
+  ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING;
+  IF NOT FOUND THEN
+    PERFORM outbox_compare_content(event_id, topic, source, event_key, NULL, attributes);
+  END IF;
+  RETURN event_id;
+END
 $$;
 
 -- ==== outbox_refusal

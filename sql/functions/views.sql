@@ -287,8 +287,8 @@ FROM twinbox_database
 WHERE held_at IS NOT NULL;
 
 -- ==== twinbox_part
--- Lists the consumers and the queries that this database knows, and when each last showed a sign of life. A query's name is TOPIC/SOURCE.
--- Any sign of life ends a retirement.
+-- Lists the consumers, queries and receivers that this database knows, and when each last showed a sign of life. The name of a query or a
+-- receiver is TOPIC/SOURCE. Any sign of life ends a retirement.
 
 CREATE OR REPLACE VIEW twinbox_part AS
 SELECT part, name, seen_at, is_retired, is_silent AND NOT is_retired AS is_missing
@@ -304,7 +304,10 @@ FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM tw
                AND (bool_or(is_watched) OR EXISTS (SELECT FROM reconcile_pair WHERE consumer = topic || '/' || source AND scheduled_since IS NOT NULL)), false
       FROM (SELECT name, source, seen_at, is_watched FROM twinbox_tick WHERE job = 'produce'
             UNION ALL SELECT topic_name, source, NULL, false FROM produce_watermark) AS known (topic, source, seen_at, is_watched)
-      GROUP BY topic, source) AS known (part, name, seen_at, is_silent, is_maintained)
+      GROUP BY topic, source
+      UNION ALL
+      SELECT 'receive', topic_name || '/' || source, seen_at, seen_at < now() - interval '5 minutes', false
+      FROM receive_status) AS known (part, name, seen_at, is_silent, is_maintained)
 LEFT JOIN twinbox_retirement USING (part, name)
 CROSS JOIN coalesce(retired_at >= coalesce(seen_at, retired_at) AND NOT is_maintained, false) AS is_retired;
 

@@ -1,5 +1,5 @@
--- Shows which consumers, queries and dispatchers of this database do not work, although nobody has paused or retired them.
--- @not_running  1 if a consumer or a query is not running and not retired, or if somebody has stopped a route through JMX
+-- Shows which consumers, queries, receivers and dispatchers of this database do not work, although nobody has paused or retired them.
+-- @not_running  1 if a consumer, a query or a receiver of webhooks is not running and not retired, or if somebody has stopped a route through JMX
 SELECT part, name,
        CASE WHEN part <> 'consume' THEN min(topic)
             WHEN name = :consumer THEN :topic

@@ -1,4 +1,4 @@
--- Follows the topic from BigQuery through the outbox and Pub/Sub to its consumers. For each step, it shows the backlog, what is failing or
+-- Follows the topic from BigQuery or its webhooks through the outbox and Pub/Sub to its consumers. For each step, it shows the backlog, what is failing or
 -- dead, and since when. The last rows show whether the consumers' amounts balance. Each row that is not ok says what to do.
 WITH part AS MATERIALIZED (
   TABLE twinbox_part
@@ -69,6 +69,18 @@ detailed (step, name, state, count, since, error, detail) AS (
   FROM consumer, LATERAL (SELECT seen_at > now() - interval '1 minute') AS process (is_running)
   UNION ALL
   SELECT 1, source, 'next run', NULL, due_at, NULL, schedule FROM produce_schedule WHERE topic_name = :topic
+  UNION ALL
+  SELECT 0, source, state, count, since, NULL, detail
+  FROM (SELECT topic_name, source, accepted_at, refused, refused_at, refusing_since, unusable FROM receive_status WHERE topic_name = :topic) AS status
+  JOIN part ON (part.part, part.name) = ('receive', topic_name || '/' || source),
+  LATERAL (SELECT CAST(sum(CAST(value AS bigint)) AS bigint) AS requests, string_agg(key || ': ' || value, ', ' ORDER BY key) AS reasons
+           FROM jsonb_each_text(refused)) AS refusal,
+  LATERAL (VALUES (NOT is_retired, 'last accepted', NULL, accepted_at, NULL),
+                  (NOT is_retired AND requests > 0, 'refused', requests, refused_at, reasons),
+                  (unusable > 0, 'signed but unusable', unusable, NULL, NULL),
+                  (refusing_since < now() - interval '1 hour', 'all refused', NULL, refusing_since, NULL),
+                  (is_missing, 'not running', NULL, part.seen_at, NULL)) AS fact (is_shown, state, count, since, detail)
+  WHERE is_shown
 ),
 -- Nothing tries the stored messages of these consumers, so no other advice about those helps yet.
 abandoned AS (
@@ -106,7 +118,7 @@ proof (step, name, state, count, since, error, detail, folder, pair, cause) AS (
 all_facts AS (
   TABLE proof
   UNION ALL
-  SELECT *, CASE step WHEN 1 THEN :topic || '/' || name ELSE name END, NULL,
+  SELECT *, CASE WHEN step <= 1 THEN :topic || '/' || name ELSE name END, NULL,
          CASE WHEN step = 2 AND state IN ('waiting', 'failing', 'scheduled and due')
                AND NOT EXISTS (SELECT FROM twinbox_process WHERE part = 'dispatch' AND name = :topic AND seen_at > now() - interval '1 minute') THEN 'no dispatcher'
               WHEN state IN ('not received', 'not running', 'dead', 'failing', 'held back', 'waiting') AND step > 2 AND name IN (TABLE abandoned) THEN 'abandoned'
@@ -115,12 +127,12 @@ all_facts AS (
                AND CASE step WHEN 1 THEN :topic || '/' || name ELSE name END IN (SELECT name FROM part WHERE is_missing) THEN 'not running' END
   FROM (SELECT *, NULL FROM fact UNION ALL TABLE detailed) AS fact
 )
-SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,
+SELECT (ARRAY['webhooks', 'BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step + 1] AS step, name, state, count, since,
        CASE
-         WHEN state IN ('held', 'dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue', 'running an old handler')
+         WHEN state IN ('held', 'dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue', 'running an old handler', 'signed but unusable', 'all refused')
            OR cause IN ('faults', 'unread', 'removed', 'unordered') THEN 'needs repair'
          WHEN state IN ('failing', 'held back', 'not running', 'paused', 'stopped', 'failed') THEN 'delayed'
-         WHEN step = 5 THEN 'ok'
+         WHEN step IN (0, 5) THEN 'ok'
          WHEN state = 'last run' AND name IN (SELECT source FROM produce_schedule WHERE topic_name = :topic) THEN 'ok'
          WHEN since < now() - CASE WHEN state IN ('last run', 'next run') THEN interval '1 hour' ELSE interval '1 minute' END THEN 'delayed'
          WHEN state = 'not received' AND count = 1000 THEN 'delayed'

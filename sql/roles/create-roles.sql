@@ -6,7 +6,7 @@ DECLARE
   role_name text;
 BEGIN
   FOREACH role_name IN ARRAY ARRAY['twinbox_emit', 'twinbox_produce', 'twinbox_dispatch', 'twinbox_consume', 'twinbox_maintain', 'twinbox_read',
-                                   'twinbox_reconcile']
+                                   'twinbox_reconcile', 'twinbox_receive']
   LOOP
     IF to_regrole(role_name) IS NULL THEN
       EXECUTE format('CREATE ROLE %I NOLOGIN', role_name);

@@ -4,7 +4,7 @@
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql). Other processes
 -- repeat it when they start and find a role without its permissions.
 --
--- Functions were last changed in V76. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V77. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
@@ -21,6 +21,7 @@ BEGIN
            CASE
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
              WHEN p.proname IN ('outbox_put', 'outbox_schedule', 'outbox_cancel') THEN 'twinbox_emit, twinbox_consume'
+             WHEN p.proname IN ('outbox_receive', 'receive_recall_sources', 'receive_report', 'receive_start') THEN NULL
              WHEN p.proname = 'outbox_move_due' THEN 'twinbox_dispatch'
              WHEN p.proname = 'twinbox_report_routes' THEN 'twinbox_consume, twinbox_dispatch, twinbox_produce'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
@@ -46,7 +47,8 @@ BEGIN
         'twinbox_check_database', 'twinbox_check_address', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt',
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
         'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received', 'twinbox_spell_keys', 'pubsub_outbox_keep_queued',
-        'twinbox_ids', 'twinbox_versions', 'produce_known_attributes', 'twinbox_swap_dry_run')
+        'twinbox_ids', 'twinbox_versions', 'produce_known_attributes', 'twinbox_swap_dry_run',
+        'outbox_receive', 'receive_accept', 'receive_recall_sources', 'receive_report', 'receive_start')
   LOOP
     IF converts THEN
       -- Some overloads of outbox_put and outbox_schedule only convert their arguments and call the main overload. Anybody may execute them,
@@ -134,12 +136,29 @@ BEGIN
     TO twinbox_maintain;
   GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open, reconcile_unequal TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
+  GRANT SELECT (topic_name, source, accepted_at, refused, refused_at, refusing_since, unusable) ON receive_status TO twinbox_maintain;
   GRANT UPDATE (examples, left_out) ON reconcile_result TO twinbox_maintain;
   -- Locking a row requires an UPDATE permission, so grant it on payload_hash, a generated column that nobody can write.
   GRANT DELETE, UPDATE (payload_hash) ON pubsub_outbox TO twinbox_maintain;
 
   -- The role twinbox_read is for read-only users and tools, such as KEDA. It must not see payloads.
   GRANT SELECT ON pubsub_outbox_queue, pubsub_outbox_status, produce_watermark, produce_run, twinbox_audit TO twinbox_read;
+END
+$$;
+
+-- The optional role twinbox_receive is for a process that strangers can reach. It can read no table but the list of migrations.
+DO $$
+BEGIN
+  IF to_regrole('twinbox_receive') IS NULL THEN
+    RETURN;
+  END IF;
+
+  IF NOT has_schema_privilege('twinbox_receive', current_schema(), 'USAGE') THEN
+    EXECUTE format('GRANT USAGE ON SCHEMA %I TO twinbox_receive', current_schema());
+  END IF;
+
+  GRANT SELECT ON twinbox_schema_history TO twinbox_receive;
+  GRANT EXECUTE ON FUNCTION outbox_receive, receive_recall_sources, receive_report, receive_start, twinbox_use_names TO twinbox_receive;
 END
 $$;
 

@@ -1,6 +1,11 @@
 -- Says what an operator must know about each thing that a dry run would change. twinbox_versions covers all of it, or it cannot change.
 SELECT CASE :action
   WHEN 'resume' THEN (SELECT format('Paused by %s: %s', who, reason) FROM twinbox_pause WHERE part || ' ' || name = given)
+  WHEN 'accept_refused' THEN (
+    SELECT concat_ws(' ', 'Signed requests that could not become events: ' || nullif(unusable, 0) || '.',
+                     'All requests have been refused since ' || date_trunc('second', refusing_since) || '.')
+    FROM receive_status
+    WHERE 'webhooks of ' || topic_name = given)
   WHEN 'reconcile_accept' THEN (
     SELECT CASE WHEN differing = 0 THEN reason
                 ELSE format('Groups that differ: %s. Totals: %s. Differences: %s.', differing, reconcile_describe(totals),

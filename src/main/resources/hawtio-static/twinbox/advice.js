@@ -15,7 +15,7 @@ function control(command, { viewOnly, takesRequests }) {
 
 /** @type {(text: string, isOwn: boolean) => React.ReactNode} links a command to its form. Only `retire` works for another topic */
 function code(text, isOwn) {
-  const run = /^twinbox (retire|reconcile-accept|accept-changed|changed-rows) [^']*$/.exec(text)?.[1];
+  const run = /^twinbox (retire|reconcile-accept|accept-changed|accept-refused|changed-rows) [^']*$/.exec(text)?.[1];
   const values = Object.fromEntries([...text.matchAll(/--(name|consumer)=(\S+)/g)].map(([, name, value]) => [name, value]));
   return run && (isOwn || run === 'retire') ? link('operations', { run, ...values }, h('code', null, text)) : h('code', null, text);
 }

@@ -62,8 +62,17 @@ function words({ step, name, state, count, since, detail }) {
   if (state === 'scheduled') {
     return { what: state, when: `the next at ${utc(since)}` };
   }
+  if (state === 'last accepted') {
+    return since ? { what: state, when: `${age(since)} ago` } : { what: 'none accepted yet' };
+  }
+  if (state === 'refused') {
+    return { what: 'refused so far', when: `${detail}; the last ${age(since)} ago` };
+  }
+  if (state === 'all refused' || state === 'signed but unusable') {
+    return { what: state, when: since && `for ${age(since)}` };
+  }
   if (count === null) {
-    return { what: `${step === 'BigQuery' ? name : 'consume'} is ${state}`, when: since ? `last seen ${age(since)} ago` : 'never seen in this database' };
+    return { what: `${step === 'BigQuery' ? name : step === 'webhooks' ? 'receive' : 'consume'} is ${state}`, when: since ? `last seen ${age(since)} ago` : 'never seen in this database' };
   }
   return { what: step === 'Pub/Sub' ? `${count >= 1000 ? 'or more ' : ''}not received by ${name}` : state.startsWith('dead ') && count > 1 ? `${state}s` : state, when: `oldest ${age(since)}` };
 }
@@ -163,10 +172,10 @@ export function Overview({ overview, others, topics }) {
     return h(React.Fragment, null,
       !overview.problem && verdict(rows, others, topics),
       h('div', { className: `twinbox-flow ${names('inbox').length > 1 ? 'twinbox-several' : ''}` },
-        h('section', null, at('BigQuery').length
+        h('section', null, at('webhooks').length > 0 && stepCard('Webhooks', names('webhooks').join(), at('webhooks'), ''), at('BigQuery').length
           ? stepCard('BigQuery', [...sources].join(', '), at('BigQuery'), '', { part: 'produce', name: topic }, [...sources].map((source) =>
             h(RequestButton, { key: source, job: 'produce', name: `${topic}/${source}`, label: sources.size > 1 ? `Run ${source} now` : 'Run now' })))
-          : stepCard('Services', 'outbox_put', [], 'Events come from their transactions')),
+          : !at('webhooks').length && stepCard('Services', 'outbox_put', [], 'Events come from their transactions')),
         h('section', null, stepCard('Outbox', 'dispatch', at('outbox'), 'No backlog', { part: 'dispatch', name: topic })),
         h('section', null, stepCard('Pub/Sub', topic, at('Pub/Sub'), 'No known backlog')),
         h('section', null, names('inbox').length

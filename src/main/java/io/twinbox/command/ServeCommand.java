@@ -48,7 +48,7 @@ final class ServeCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "PART",
       description =
-          "What to leave out: a route set (produce, dispatch, consume or maintain), reconcile, a folder such as topics/orders/mail, or one route set of a folder, such as topics/orders:produce")
+          "What to leave out: a route set (produce, receive, dispatch, consume or maintain), reconcile, a folder such as topics/orders/mail, or one route set of a folder, such as topics/orders:produce")
   private List<String> without = new ArrayList<>();
 
   @Option(

@@ -33,6 +33,9 @@ final class HiddenCharacterCheck {
           "google.cloud.project",
           "pubsub.emulator.host",
           "bigquery.emulator.host",
+          "twinbox.receive.source",
+          "twinbox.receive.key",
+          "twinbox.receive.attributes",
           "twinbox.consume.key",
           "twinbox.consume.key-attribute");
 

@@ -17,10 +17,13 @@ public final class RequiredSettings {
 
   private static final String FROM = "twinbox.produce.from";
   private static final String REPEAT_CALL = "twinbox.consume.repeat-call";
+  private static final String SIGNATURE = "twinbox.receive.signature";
+  private static final String EVENT_KEY = "twinbox.receive.key";
 
   private static final Map<String, List<String>> NAMES =
       Map.of(
           "produce", List.of("topic.name", "twinbox.source"),
+          "receive", List.of("topic.name", SIGNATURE, "twinbox.receive.source", EVENT_KEY),
           "dispatch", List.of("topic.name"),
           "consume", List.of("subscription.name", "twinbox.consumer"));
 
@@ -31,6 +34,10 @@ public final class RequiredSettings {
           # The time of the first row that should become an event, such as 2026-01-01T00:00:00Z.
           # If the query has run without this setting, write 1970-01-01T00:00:00Z. A later time can skip unread rows.
           """,
+          SIGNATURE,
+          "# stripe, standard-webhooks or hmac-sha256\n",
+          EVENT_KEY,
+          "# The field with the sender's id of the event, such as payload.id\n",
           REPEAT_CALL,
           """
           # Less than the time for which the service remembers idempotency keys, such as 23h for Stripe. Write 0s if it has none.

@@ -32,7 +32,7 @@ import org.springframework.util.PlaceholderResolutionException;
 public final class SettingsCheck {
 
   private static final List<String> ROUTE_SETS =
-      List.of("produce", "dispatch", "consume", "maintain");
+      List.of("produce", "receive", "dispatch", "consume", "maintain");
 
   /** Matches the settings that decide which database and which events a command acts on. */
   private static final String SELECTING =
@@ -41,7 +41,7 @@ public final class SettingsCheck {
   private static final String EDITION = "twinbox.edition";
 
   private static final String CHOICE =
-      "Set it to one or more of produce, dispatch, consume, maintain.";
+      "Set it to one or more of produce, receive, dispatch, consume, maintain.";
 
   /** Variables that Kubernetes adds for a service whose name begins with twinbox. */
   private static final Pattern SERVICE_LINK =

@@ -27,12 +27,13 @@ import org.springframework.stereotype.Component;
 
 /** Stops the startup if renaming a topic, source or consumer would process old events again. */
 @Component
-@ConditionalOnRouteSet({"consume", "produce"})
+@ConditionalOnRouteSet({"consume", "produce", "receive"})
 public class NameCheck {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.startup");
 
   private static final String QUERY = "query.sql";
+  private static final String SENDER = "twinbox.receive.source";
   private static final String NEW_TOPIC =
       "topic.name is %s, but %s has used this query or twinbox.source so far, and may read the same table. If the topic was renamed, known events would look new, and be applied again";
 
@@ -64,6 +65,12 @@ public class NameCheck {
               .list());
       names.add(new Name("twinbox.source", topic, source));
       names.add(new Name(QUERY, hash, hash.isEmpty() ? "" : topic));
+    }
+    if (properties.routes().contains("receive")) {
+      jdbc.sql("SELECT receive_recall_sources(?)").param(topic).query().singleRow();
+      String key = settings.getRequiredProperty("twinbox.receive.key").replace(" ", "");
+      names.add(new Name(SENDER, topic, settings.getProperty(SENDER)));
+      names.add(new Name("twinbox.receive.key", topic, key));
     }
     if (properties.routes().contains("consume")) {
       String consumer = settings.getProperty("twinbox.consumer");
@@ -201,6 +208,13 @@ public class NameCheck {
   }
 
   private static Finding changed(JdbcClient jdbc, Name name, String known) {
+    if (name.setting.startsWith("twinbox.receive.")) {
+      return new Finding(
+          "%s is %s, but the topic %s has used %s so far. A webhook that is sent again would look new, and be applied again"
+              .formatted(name.setting, name.value, name.usedBy, known),
+          "Write the earlier value (docs/receive-webhooks.md#replace-your-own-receiver). If this sender has not sent the topic's earlier events, %s allows the new value."
+              .formatted(accept(name)));
+    }
     String condition =
         switch (name.setting) {
           case "twinbox.source" ->

@@ -12,7 +12,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.PlaceholderResolutionException;
 
 /** A topic's or consumer's folder, with the names from its settings. Unset names are empty. */
-public record Folder(Path dir, String topic, String subscription, String consumer) {
+public record Folder(
+    Path dir, String topic, String subscription, String consumer, boolean receives) {
 
   public static Folder read(Path dir, Map<String, String> arguments) {
     try {
@@ -21,7 +22,8 @@ public record Folder(Path dir, String topic, String subscription, String consume
           dir,
           settings.getRequiredProperty("topic.name"),
           settings.getRequiredProperty("subscription.name"),
-          settings.getRequiredProperty("twinbox.consumer"));
+          settings.getRequiredProperty("twinbox.consumer"),
+          receives(settings));
     } catch (PlaceholderResolutionException e) {
       throw new StartupException(dir + ": " + e.getMessage(), "Set that variable.");
     }
@@ -32,7 +34,16 @@ public record Folder(Path dir, String topic, String subscription, String consume
         TopicSettings.folder(settings),
         settings.resolvePlaceholders("${topic.name:}"),
         settings.resolvePlaceholders("${subscription.name:}"),
-        settings.resolvePlaceholders("${twinbox.consumer:}"));
+        settings.resolvePlaceholders("${twinbox.consumer:}"),
+        receives(settings));
+  }
+
+  /** Any of these settings counts, so that a folder which lacks the others is refused. */
+  private static boolean receives(Environment settings) {
+    return !settings
+        .resolvePlaceholders(
+            "${twinbox.receive.signature:}${twinbox.receive.source:}${twinbox.receive.key:}")
+        .isEmpty();
   }
 
   public boolean has(String file) {

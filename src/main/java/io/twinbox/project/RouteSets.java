@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Decides which route sets (produce, dispatch, consume, maintain) each project folder runs. */
+/** Decides which route sets each folder of a project runs. */
 public final class RouteSets {
 
   /** The name with which {@code serve --without} turns off the nightly reconcile job. */
   public static final String RECONCILE = "reconcile";
 
   private static final Pattern LEFT_OUT =
-      Pattern.compile("(?s)(.*?)(?:(?:^|:)(produce|dispatch|consume|maintain|reconcile))?");
+      Pattern.compile("(?s)(.*?)(?:(?:^|:)(produce|receive|dispatch|consume|maintain|reconcile))?");
 
   private RouteSets() {}
 
@@ -26,6 +26,9 @@ public final class RouteSets {
     List<String> routes = new ArrayList<>();
     if (Folders.hasQuery(folder.dir())) {
       routes.add("produce");
+    }
+    if (folder.receives()) {
+      routes.add("receive");
     }
     if (!folder.topic().isEmpty() && folder.equals(publisher(folder, project))) {
       routes.add("dispatch");
@@ -74,7 +77,7 @@ public final class RouteSets {
       if (folders.isEmpty()) {
         throw new StartupException(
             "--without=%s names neither a route set nor a folder of the project".formatted(option),
-            "Write produce, dispatch, consume, maintain or reconcile, a folder such as %s, or both as FOLDER:consume."
+            "Write produce, receive, dispatch, consume, maintain or reconcile, a folder such as %s, or both as FOLDER:consume."
                 .formatted(
                     Folders.absolute(root).relativize(Folders.absolute(project.get(0).dir()))));
       }

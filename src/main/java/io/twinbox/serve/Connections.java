@@ -34,7 +34,7 @@ public final class Connections {
   /** Connections that the server should have left for applications and commands. */
   private static final int FOR_OTHERS = 10;
 
-  private static final Set<String> WORKING = Set.of("produce", "dispatch", "consume");
+  private static final Set<String> WORKING = Set.of("produce", "receive", "dispatch", "consume");
 
   private Connections() {}
 
@@ -104,8 +104,8 @@ public final class Connections {
   }
 
   /**
-   * Returns the minimum pool size: two connections each for produce, dispatch and consume, plus one
-   * for heartbeats and the console. The result is at least two, which Flyway needs.
+   * Returns the minimum pool size: two connections for each route set but maintain, plus one for
+   * heartbeats and the console. The result is at least two, which Flyway needs.
    */
   private static int minimum(List<String> routes) {
     return Math.max(2, 1 + 2 * (int) routes.stream().filter(WORKING::contains).count());

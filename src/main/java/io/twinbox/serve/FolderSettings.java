@@ -44,6 +44,9 @@ final class FolderSettings {
           "twinbox.consumer",
           "subscription.name",
           "twinbox.source",
+          "twinbox.receive.signature",
+          "twinbox.receive.source",
+          "twinbox.receive.key",
           "twinbox.dispatch.topic",
           "twinbox.consume.key",
           "twinbox.consume.key-attribute",
@@ -61,6 +64,9 @@ final class FolderSettings {
           "twinbox.source",
           "twinbox.consume.key",
           "twinbox.consume.key-attribute",
+          "twinbox.receive.signature",
+          "twinbox.receive.source",
+          "twinbox.receive.key",
           "twinbox.produce.from",
           "twinbox.produce.max-events",
           "twinbox.produce.max-amount",
@@ -73,6 +79,8 @@ final class FolderSettings {
   private static final List<String> ALWAYS_SHARED =
       List.of(
           "spring.datasource.url",
+          "twinbox.receive.port",
+          "twinbox.receive.address",
           "twinbox.operate.viewers",
           "twinbox.operate.operators",
           "twinbox.operate.login-required");
@@ -222,7 +230,7 @@ final class FolderSettings {
         if (!Objects.equals(settings.getProperty(name), console.getProperty(name))) {
           findings.add(
               new Finding(
-                  "%s and %s have different values of %s, but a service has one database and one console"
+                  "%s and %s have different values of %s, but a service has one database, one console and one port for webhooks"
                       .formatted(first.dir(), folder.dir(), name),
                   "Set %s for the whole service, or divide the folders between two services with --without."
                       .formatted(SettingNames.variable(name))));

@@ -141,7 +141,10 @@ public final class ProjectService implements AutoCloseable {
     // A heartbeat loses its offer if it is created again, as after a restore.
     repeat("Offering to take requests", offer);
     Connections.warnIfScarce(twinboxes.running().values());
-    repeat("Reading the overview", this::sample);
+    // The database user of a service that only receives webhooks cannot read the overview.
+    if (!routes.values().stream().allMatch(List.of("receive")::equals)) {
+      repeat("Reading the overview", this::sample);
+    }
     // A consumer's totals end before the unread rows that the query's folder has just found.
     List<Folder> reconciled =
         routes.keySet().stream()

@@ -35,6 +35,9 @@ public final class StartLog {
 
   private static String target(String set, Environment settings) {
     return switch (set) {
+      case "receive" ->
+          settings.resolvePlaceholders(
+              " at /webhooks/${topic.name} on port ${twinbox.receive.port}");
       case "dispatch" -> " to the topic " + settings.getProperty("twinbox.dispatch.topic");
       case "consume" -> {
         Matcher url = HOST.matcher(settings.resolvePlaceholders("${provider.url:}"));

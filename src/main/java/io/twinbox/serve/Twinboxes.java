@@ -13,6 +13,7 @@ import io.twinbox.database.Pause;
 import io.twinbox.operate.FolderNaming;
 import io.twinbox.operate.MetricOwners;
 import io.twinbox.project.Folder;
+import io.twinbox.receive.WebhookServer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -69,6 +70,7 @@ public final class Twinboxes implements AutoCloseable {
   private final Map<Folder, Stages> loaded = new LinkedHashMap<>();
   private final HeapShare heap;
   private final MetricOwners metricOwners = new MetricOwners();
+  private final WebhookServer webhooks = new WebhookServer();
   private List<MultiCollector> furtherMetrics = List.of();
   private volatile Map<Folder, ConfigurableApplicationContext> running = Map.of();
 
@@ -136,6 +138,7 @@ public final class Twinboxes implements AutoCloseable {
               });
       context.registerBean(HeapShare.class, () -> heap);
       context.registerBean(MetricOwners.class, () -> metricOwners);
+      context.registerBean(WebhookServer.class, () -> webhooks);
       context.registerBean(Gate.class, () -> new Gate(built, mayWork));
       if (isFirst) {
         health.forEach(context.getBeanFactory()::registerSingleton);

@@ -197,6 +197,7 @@ class OperateTest extends DeployedTest {
         "produce-runs|",
         "changed-rows|",
         "accept-changed||why",
+        "accept-refused|why",
         "reconcile-status",
         "reconcile-results|",
         "reconcile-accept|revenue|why",

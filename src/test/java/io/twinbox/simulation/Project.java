@@ -444,7 +444,8 @@ final class Project implements AutoCloseable {
   Health path() {
     Map<Folder, ConfigurableApplicationContext> folders = new LinkedHashMap<>();
     running(Part.class)
-        .forEach(it -> folders.put(new Folder(it.pod.folder, it.topic, "", it.name), it.pod.beans));
+        .forEach(it ->
+            folders.put(new Folder(it.pod.folder, it.topic, "", it.name, false), it.pod.beans));
     return UptimePath.look(folders, now);
   }
 

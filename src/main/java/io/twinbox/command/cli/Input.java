@@ -120,7 +120,7 @@ public final class Input {
         problem = "Unexpected argument '%s'".formatted(first);
         remedy = "Put a value that contains spaces in quotes.";
       }
-      if (command.getParent() == null && first.matches("consume|maintain")) {
+      if (command.getParent() == null && first.matches("receive|consume|maintain")) {
         remedy =
             "To run this route set, set TWINBOX_ROUTES=%s and pass no command.".formatted(first);
       } else if (!suggestions.isEmpty()) {

@@ -27,12 +27,9 @@ import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 
 /** Tests the examples in docs/emit-from-a-service.md with only the database role granted there. */
 @Tag("slow")
-class WebhookReceiverTest extends TwinboxTest {
+class EmitInTransactionTest extends TwinboxTest {
 
   private static final String PAGE = "emit-from-a-service";
-  private static final String SECRET = "shared";
-  private static final String EVENT =
-      "{\"id\": \"evt_1\", \"type\": \"paid\", \"note\": \"it's 5 €\"}";
 
   private Connection connection;
   private JdbcTemplate service;
@@ -68,45 +65,5 @@ class WebhookReceiverTest extends TwinboxTest {
     assertThat(List.of(count("shop_order"), count("pubsub_outbox"))).containsOnly(1L);
     assertThatThrownBy(() -> service.execute("TABLE pubsub_outbox"))
         .hasStackTraceContaining("permission denied");
-  }
-
-  @Test
-  void aWebhookReceivedTwiceEmitsOneEvent() throws Exception {
-    assertThat(send(EVENT, SECRET)).isEqualTo(200);
-    assertThat(send(EVENT, SECRET)).isEqualTo(200);
-    assertThat(count("produce_changed")).isZero();
-    assertThat(send(EVENT.replace("5 €", "6 €"), SECRET)).isEqualTo(200);
-    assertThat(count("produce_changed")).isOne();
-
-    assertThat(
-            jdbc.queryForList(
-                "SELECT convert_from(payload, 'UTF8') FROM pubsub_outbox WHERE attributes ->> 'type' = 'paid'",
-                String.class))
-        .containsExactly(EVENT);
-  }
-
-  @Test
-  void aWebhookThatIsNotSavedGetsNoSuccessResponse() throws Exception {
-    assertThat(send(EVENT, "another secret")).isEqualTo(401);
-    assertThat(send(EVENT.replace("\"evt_1\"", "null"), SECRET)).isEqualTo(400);
-    connection.close();
-    assertThatThrownBy(() -> send(EVENT, SECRET)).hasCauseInstanceOf(DataAccessException.class);
-
-    assertThat(count("pubsub_outbox")).isZero();
-  }
-
-  private int send(String body, String secret) throws Exception {
-    String signature =
-        Hashing.hmacSha256(secret.getBytes(UTF_8)).hashString(body, UTF_8).toString();
-    return MockMvcBuilders.standaloneSetup(new WebhookReceiver(service, new ObjectMapper(), SECRET))
-        .build()
-        .perform(
-            post("/webhook")
-                .contentType("application/json")
-                .header("X-Signature", signature)
-                .content(body))
-        .andReturn()
-        .getResponse()
-        .getStatus();
   }
 }

@@ -1,0 +1,84 @@
+package io.twinbox.receive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.check.InvalidSetting;
+import io.twinbox.config.TopicSettings;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class WebhookTest {
+
+  private static String read(String key, String body) {
+    ReceiveProperties settings =
+        new ReceiveProperties("s", "", "", key, "type=payload.type, of=payload.data.id", 0, "");
+    try {
+      Webhook webhook = Webhook.read(settings, body.getBytes(UTF_8), "msg_1");
+      return webhook.eventKey() + " " + webhook.attributes();
+    } catch (Refusal refusal) {
+      return refusal.getMessage();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          payload.id            | {"id": "a:b c", "type": "paid", "data": {"id": 7}} | a:b c {"type":"paid","of":"7"}
+          payload.id            | {"id": 12345678901234567890, "type": null}         | 12345678901234567890 {}
+          payload.id, payload.n | {"id": "a:b", "n": "c"}                            | a%3Ab:c {}
+          payload.id, payload.n | {"id": "a", "n": "b:c"}                            | a:b%3Ac {}
+          webhook-id            | not JSON                                           | msg_1 {}
+          payload.id            | id=1                                               | no key
+          payload.id            | {"id": " "}                                        | no key
+          payload.id            | {"id": {"a": 1}}                                   | no key
+          payload.id            | {"id": "a", "id": "b"}                             | no key
+          payload.id            | {"id": "a"} {"id": "b"}                            | no key
+          payload.id            | [{"id": "a"}, {"id": "b"}]                         | no key
+          payload.id, payload.n | {"id": "a"}                                        | no key
+          payload.id            | {"id": "a\\u0000"}                                 | unusable value
+          payload.id, payload.n | {"id": "a\\ud800", "n": 1}                         | unusable value
+          """)
+  void theKeyAndTheAttributesComeFromTheSignedFields(String key, String body, String result) {
+    assertThat(read(key, body)).isEqualTo(result);
+  }
+
+  @Test
+  void valuesMayBeAsLongAsTheOutboxAllows() {
+    assertThat(read("payload.id", Sender.event("k".repeat(10_000), "é".repeat(512))))
+        .startsWith("kkk");
+    assertThat(read("payload.id", Sender.event("k".repeat(10_001), "t")))
+        .isEqualTo("unusable value");
+    assertThat(read("payload.id", Sender.event("k", "é".repeat(513)))).isEqualTo("unusable value");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          signature  | none                           | must be stripe
+          signature  | hmac-sha256                    | needs a header
+          header     | X-Signature                    | no other takes one
+          key        | id                             | must list payload.FIELD
+          key        | webhook-id                     | only the signature standard-webhooks
+          attributes | payload.type                   | must list NAME=payload.FIELD
+          attributes | outbox_doubt=payload.doubt     | No name may begin
+          attributes | a=payload.type, a=payload.kind | the same name
+          """)
+  void checkFindsASettingThatCannotWork(String name, String value, String problem) {
+    Map<String, Object> settings = new HashMap<>(Map.of("twinbox.receive.signature", "stripe"));
+    settings.put("twinbox.receive." + name, value);
+
+    assertThat(InvalidSetting.check(TopicSettings.read(Path.of("none"), settings)))
+        .singleElement()
+        .asString()
+        .contains(problem);
+  }
+}
