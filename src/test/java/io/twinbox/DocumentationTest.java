@@ -46,7 +46,6 @@ class DocumentationTest {
       strings = {
         "README.md",
         "docs/architecture.md",
-        "docs/emit-from-a-service.md",
         "docs/other-publishers.md"
       })
   void anExcerptMatchesItsFile(Path page) throws IOException {

@@ -167,8 +167,7 @@ class ReceiveTest extends TwinboxTest {
                     .POST(
                         BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(unannounced)))))
         .isEqualTo(413);
-    assertThat(respondTo(stripe, "Transfer-Encoding: chunked\r\n\r\nmarker\r\n"))
-        .isEmpty();
+    assertThat(respondTo(stripe, "Transfer-Encoding: chunked\r\n\r\nmarker\r\n")).isEmpty();
     assertThat(respondTo(stripe, "marker(: 1\r\n\r\n"))
         .startsWith("HTTP/1.1 400")
         .doesNotContain("marker");

@@ -1,12 +1,8 @@
 package io.twinbox.recipes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.common.hash.Hashing;
 import io.twinbox.testing.Manual;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -20,10 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 
 /** Tests the examples in docs/emit-from-a-service.md with only the database role granted there. */
 @Tag("slow")
