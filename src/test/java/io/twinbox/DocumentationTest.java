@@ -42,12 +42,7 @@ class DocumentationTest {
 
   /** A code block after a link and a colon is an excerpt of the linked file. */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "README.md",
-        "docs/architecture.md",
-        "docs/other-publishers.md"
-      })
+  @ValueSource(strings = {"README.md", "docs/architecture.md", "docs/other-publishers.md"})
   void anExcerptMatchesItsFile(Path page) throws IOException {
     List<MatchResult> blocks = matches(CODE_OF_FILE, page);
     assertThat(blocks).isNotEmpty();

@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
+import org.apache.camel.spi.RouteController;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -141,9 +142,12 @@ class ReceiveTest extends TwinboxTest {
     eventually().until(() -> stripe.send(event("evt_1", "paid")) == 200);
     assertThat(refused()).contains("unavailable");
 
-    running().getFirst().getBean(CamelContext.class).getRouteController().stopRoute("receive");
+    RouteController routes = running().getFirst().getBean(CamelContext.class).getRouteController();
+    routes.stopRoute("receive");
     assertThat(stripe.send(event("evt_2", "paid"))).isEqualTo(503);
     assertThat(count("pubsub_outbox")).isOne();
+    routes.startRoute("receive");
+    assertThat(stripe.send(event("evt_2", "paid"))).isEqualTo(200);
   }
 
   @Test

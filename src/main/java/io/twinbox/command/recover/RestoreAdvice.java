@@ -26,7 +26,7 @@ final class RestoreAdvice {
 
   void repeatWhatWasLost(Instant backup) {
     steps.add(
-        "If this database has an outbox, have your services emit again every event that they have emitted or scheduled since the backup. Do that before you end the hold. Otherwise the events will look new, and their calls will be made again. The counts above include only events that are already back in the outbox.");
+        "If this database has an outbox, have your services emit again every event that they have emitted or scheduled since the backup, and have webhooks sent again. Do that before you end the hold. Otherwise the events will look new, and their calls will be made again. The counts above include only events that are already back in the outbox.");
     steps.add(
         "Repeat the backfills, discards, erasures and pauses that were made after the backup. To list them, run this in the old database:%n  SELECT at, action, name, coalesce(keys, ids), reason FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
