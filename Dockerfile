@@ -1,4 +1,5 @@
-# One image for every route set; TWINBOX_ROUTES selects what a process runs. Build the jar first: mvn package -DskipTests
+# One image for every route set; TWINBOX_ROUTES selects what a process runs.
+# Build it in the unpacked archive, or in the source folder after mvn package -DskipTests:
 #   docker build --pull --build-arg BASE=eclipse-temurin:25-jre-noble@sha256:... -t twinbox .
 # BASE is any image with `java`, 25 or newer, on the path. Pin it by digest: tags move.
 ARG BASE

@@ -72,9 +72,12 @@
       <tarfileset dir="${home}" prefix="twinbox-${version}" excludes="bin/twinbox"/>
       <!-- Errors name pages of the manual, and the manual links to examples, manifests and source files -->
       <tarfileset dir="." prefix="twinbox-${version}" includes="*.md,LICENSE*,docs/**,deploy/**,examples/**,k8s/**,sql/**,src/**,topics/**"
-                  excludes="**/.terraform/**,**/*.tfstate*,**/*.tfvars,**/*.env,deploy/provision.sh"/>
+                  excludes="**/.terraform/**,**/*.tfstate*,**/*.tfvars,**/*.env,deploy/provision.sh,src/main/bin/twinbox"/>
       <tarfileset dir="." prefix="twinbox-${version}" includes="mkdocs.yml,.ci/release,.github/workflows/release.yaml"/>
-      <tarfileset dir="." prefix="twinbox-${version}" includes="deploy/provision.sh" filemode="755"/>
+      <tarfileset dir="." prefix="twinbox-${version}" includes="deploy/provision.sh,src/main/bin/twinbox" filemode="755"/>
+      <!-- At the same paths as in the source, so that one Dockerfile builds the image from either -->
+      <tarfileset dir="." prefix="twinbox-${version}" includes="Dockerfile,.dockerignore"/>
+      <tarfileset dir="${build}" prefix="twinbox-${version}/target" includes="twinbox.jar"/>
     </tar>
   </target>
 </project>

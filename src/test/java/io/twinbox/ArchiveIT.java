@@ -49,6 +49,22 @@ class ArchiveIT {
   }
 
   @Test
+  void theArchiveHasWhatItsDockerfileCopies() throws IOException {
+    Path top = home.resolve("my tools");
+    assertThat(
+            Pattern.compile("(?m)^COPY ([^-]\\S*)")
+                .matcher(Files.readString(top.resolve("Dockerfile")))
+                .results()
+                .map(copy -> copy.group(1)))
+        .contains("target/twinbox.jar")
+        .allSatisfy(file -> {
+          assertThat(top.resolve(file)).hasSameBinaryContentAs(Path.of(file));
+          assertThat(top.resolve(".dockerignore")).content().contains("\n!" + file + "\n");
+        });
+    assertThat(top.resolve("src/main/bin/twinbox")).isExecutable();
+  }
+
+  @Test
   void aNewProjectPassesItsChecksAndTestsAndRuns() throws IOException {
     assertThat(run(0, "twinbox init 'our shop'")).contains("\n  twinbox test 'our shop'\n");
     String inProject = "cd 'our shop'; exec twinbox ";
