@@ -145,7 +145,7 @@ items:
                   value: consume
                 # Messages of up to 10 MB need memory outside the heap, too. This keeps the heap at its size for 640 MiB.
                 - name: JAVA_TOOL_OPTIONS
-                  value: -XX:MaxRAM=640m
+                  value: -Xmx384m
               resources:
                 requests:
                   cpu: 250m
@@ -177,7 +177,7 @@ items:
                 # Commands run in this container, too. `reconcile` takes up to 550 MB, as Twinbox itself does, and Kubernetes ends both
                 # if they need more than the limit together.
                 - name: JAVA_TOOL_OPTIONS
-                  value: -XX:MaxRAM=640m -XX:TieredStopAtLevel=1
+                  value: -Xmx384m -XX:TieredStopAtLevel=1
               resources:
                 requests:
                   cpu: 250m

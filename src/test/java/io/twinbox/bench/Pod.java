@@ -37,10 +37,9 @@ final class Pod {
   }
 
   private static List<String> jvmOptions(String name) {
-    List<String> command =
-        new ArrayList<>(List.of("-XX:+UseSerialGC", "-XX:MaxRAM=640m", "-Xmx384m"));
+    List<String> command = new ArrayList<>(List.of("-XX:+UseSerialGC", "-Xmx384m"));
     if (name.equals("serve")) {
-      command.addAll(List.of("-XX:MaxRAM=1g", "-Xmx614m"));
+      command.add("-Xmx614m");
     } else if (!name.equals("consume")) {
       command.add("-XX:TieredStopAtLevel=1");
     }

@@ -170,6 +170,12 @@ class ManifestsTest {
         .isSubsetOf(known);
   }
 
+  @Test
+  void noPodUsesAJavaOptionThatJava28Refuses() {
+    assertThat(pods().flatMap(pod -> stream(pod.at("/containers/0/env"))))
+        .noneMatch(variable -> variable.path("value").asText().contains("-XX:MaxRAM="));
+  }
+
   private static String variable(String setting) {
     return setting.replace('.', '_').replace("-", "").toUpperCase();
   }
