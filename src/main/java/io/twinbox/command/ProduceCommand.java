@@ -58,6 +58,8 @@ record ProduceCommand(
             // Start no web server, because another local process may be using the port.
             "--spring.main.web-application-type=none",
             "--" + CommandSettings.IS_COMMAND + "=true",
+            "--spring.main.log-startup-info=false",
+            "--logging.level.org=WARN",
             "--twinbox.routes=produce",
             "--twinbox.produce.interval=");
     application.accept(

@@ -262,6 +262,21 @@ class EverydayOperationsTest {
     assertThat(services.count("pubsub_outbox")).isEqualTo(40);
   }
 
+  @Test
+  void aBackfillPrintsOnlyItsResult() {
+    TwinboxProcess backfill =
+        start(
+            TwinboxProcess.command(
+                    "backfill", "--topic=invoices", "--from=2020-01-01", "--until=2020-01-02")
+                .with("TWINBOX_TOPIC_DIR", root.toString()));
+
+    assertThat(backfill.exitCode()).as(backfill::output).isZero();
+    assertThat(backfill.output().lines().filter(line -> line.contains(" INFO ")))
+        .singleElement()
+        .asString()
+        .contains("100 % done");
+  }
+
   @ParameterizedTest
   @CsvSource({"serve, topics/stock/mail", "serve, ''", "check, topics"})
   void aFolderThatCannotBeReadIsRefusedByName(String command, String folder) throws IOException {
