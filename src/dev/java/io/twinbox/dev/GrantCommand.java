@@ -1,5 +1,7 @@
 package io.twinbox.dev;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.twinbox.dev.deploy.DeploymentCheck;
 import io.twinbox.dev.deploy.Environment;
 import io.twinbox.files.Folders;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "grant",
     description =
-        "Gives each process of a deployment its database permissions. The command is safe to repeat, and changes nothing if it fails.")
+        "Gives each process of a deployment its database permissions. The command is safe to repeat, and leaves your tables as they were if it fails.")
 final class GrantCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -38,8 +40,13 @@ final class GrantCommand implements Callable<Integer> {
   @Option(
       names = "--create-tables",
       description =
-          "Run the business-tables.sql files first. A file is skipped if any of its tables already exists")
+          "First create Twinbox's tables if there are none, and run the business-tables.sql files. A file is skipped if any of its tables already exists")
   private boolean createTables;
+
+  @Option(
+      names = "--only-tables",
+      description = "Only run the business-tables.sql files, for a service that you start yourself")
+  private boolean onlyTables;
 
   @Option(
       names = "--deploy",
@@ -55,24 +62,29 @@ final class GrantCommand implements Callable<Integer> {
     List<Path> deployed = environment.folders().stream().map(Folders::real).toList();
     List<Path> folders =
         Folders.in(List.of(Folders.above(environment.dir()))).stream()
-            .filter(folder -> deployed.contains(Folders.real(folder)))
+            .filter(folder -> onlyTables || deployed.contains(Folders.real(folder)))
             .map(Path::normalize)
             .toList();
     Map<String, String> processes = new TreeMap<>();
-    for (Path folder : environment.foldersWithPods()) {
+    for (Path folder : onlyTables ? List.<Path>of() : environment.foldersWithPods()) {
       DeploymentCheck.accounts(folder)
           .forEach((process, account) -> processes.put(environment.user(account), process));
     }
     String service =
-        environment.hasCloudRun() ? environment.user(environment.migrateWith() + "-migrate") : null;
-    if (processes.isEmpty() && service == null) {
+        environment.hasCloudRun() && !onlyTables
+            ? environment.user(environment.migrateWith() + "-migrate")
+            : null;
+    if (onlyTables ? folders.isEmpty() : processes.isEmpty() && service == null) {
       throw new IllegalArgumentException(
-          "Found no deployment with topics or consumers. Go to the project's folder, or pass --deploy.");
+          "Found no deployment with topics or consumers. Go to the project's folder, or pass --deploy or --only-tables.");
     }
     List<String> done = new ArrayList<>();
     try (AdminSession admin = new AdminSession(url)) {
-      requireDatabase(environment, admin.database());
-      admin.grantRoles(processes);
+      String ofPods = environment.variables().getOrDefault("SPRING_DATASOURCE_URL", "");
+      if (!onlyTables) {
+        requireDatabase(environment, ofPods, admin.database());
+        admin.grantRoles(processes);
+      }
       processes.forEach((user, process) -> done.add(user + " has the permissions of " + process));
       if (service != null) {
         // The Cloud Run service's database user already owns Twinbox's tables. It still needs roles
@@ -82,7 +94,13 @@ final class GrantCommand implements Callable<Integer> {
             .forEach(process -> admin.grantRoles(Map.of(service, process)));
         done.add(service + " has the permissions of the service on Cloud Run");
       }
-      for (Path file : createTables ? tables(folders) : List.<Path>of()) {
+      // The team's tables come second, because they may use Twinbox's functions.
+      String owner =
+          Iterables.getFirst(Maps.filterValues(processes, "migrate"::equals).keySet(), service);
+      if (createTables && owner != null && admin.migrateAs(owner, ofPods)) {
+        done.add("Created Twinbox's tables for " + owner);
+      }
+      for (Path file : createTables || onlyTables ? tables(folders) : List.<Path>of()) {
         done.add(admin.createTables(file));
       }
       for (Path folder : folders) {
@@ -113,8 +131,7 @@ final class GrantCommand implements Callable<Integer> {
   }
 
   /** Fails unless the URL names the database that the pods use. Grants elsewhere are useless. */
-  private static void requireDatabase(Environment environment, String database) {
-    String ofPods = environment.variables().getOrDefault("SPRING_DATASOURCE_URL", "");
+  private static void requireDatabase(Environment environment, String ofPods, String database) {
     String name = ofPods.replaceAll("\\?.*", "").replaceFirst(".*/", "");
     if (!name.isEmpty() && !URLDecoder.decode(name, StandardCharsets.UTF_8).equals(database)) {
       throw new IllegalArgumentException(

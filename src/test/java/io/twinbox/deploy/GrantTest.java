@@ -35,6 +35,8 @@ class GrantTest {
   private static final String GRANT = "grant URL --deploy=DIR/deploy";
   private static final String CREATE = GRANT + " --create-tables";
   private static final String TABLES = "topics/orders/ledger/business-tables.sql";
+  private static final String REMIND =
+      "CREATE FUNCTION remind(id text) RETURNS void LANGUAGE sql AS $$ SELECT outbox_schedule('orders', '{}', event_key => id, due_at => now()) $$";
 
   private static ManagedPostgres postgres;
   private static JdbcTemplate server;
@@ -119,7 +121,38 @@ class GrantTest {
   }
 
   @Test
-  void aDeploymentWithItsOwnSchemaNeedsNoPermissionOnPublic() {
+  void twinboxsTablesAreCreatedBeforeTheTeamsAndBelongToTheUserForMigrations() throws IOException {
+    write("topics/business-tables.sql", REMIND);
+
+    run(0, CREATE);
+
+    admin.execute("SELECT remind('INV-7')");
+    String owner = user("orders-migrate");
+    assertThat(
+            admin.queryForList(
+                "SELECT DISTINCT tableowner FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'ledger_orders'",
+                String.class))
+        .containsExactly(owner);
+    assertThat(admin.queryForObject("SELECT pg_has_role(?, 'USAGE')", Boolean.class, owner))
+        .isFalse();
+    migrate("orders");
+    assertThat(as(user("orders-dispatch")).queryForList("TABLE pubsub_outbox")).isEmpty();
+  }
+
+  @Test
+  void anAdministratorWhoCannotActAsTheOwnerLeavesTwinboxsTablesToTheJob() {
+    project = project.resolve("fees");
+    run(0, "init DIR --cloud-run --topic=fees --google-project=shop-1");
+    // In every version of PostgreSQL, only a superuser may grant a superuser's role.
+    server.execute("CREATE USER \"%s\" SUPERUSER".formatted(user("fees-migrate")));
+
+    run(0, CREATE);
+
+    assertThat(postgres.objectsIn("twinbox", "public")).containsExactly("ledger_fees");
+  }
+
+  @Test
+  void aDeploymentWithItsOwnSchemaNeedsNoPermissionOnPublic() throws IOException {
     deployToItsOwnSchema("stock");
 
     assertThat(postgres.objectsIn("twinbox", "public")).containsExactly("ledger_stock");
@@ -132,7 +165,7 @@ class GrantTest {
   }
 
   @Test
-  void theAdministratorRestoresADumpOfADeploymentWithItsOwnSchema() {
+  void theAdministratorRestoresADumpOfADeploymentWithItsOwnSchema() throws IOException {
     postgres.assumePgDump();
     deployToItsOwnSchema("parcels");
 
@@ -146,7 +179,7 @@ class GrantTest {
   }
 
   /** Follows "Another schema" in docs/deploy-variants.md, and emits one event. */
-  private void deployToItsOwnSchema(String topic) {
+  private void deployToItsOwnSchema(String topic) throws IOException {
     postgres.assumePsql();
     createDatabaseAsAdministrator();
     project = project.resolve(topic);
@@ -155,6 +188,10 @@ class GrantTest {
     createUsers(topic + "-ledger", "consume", "maintain");
 
     shell(topic, Manual.blockWith("deploy-variants", "CREATE SCHEMA"));
+    ShopCopy.edit(
+        project.resolve("deploy/environment.properties"),
+        "5432/twinbox",
+        "5432/twinbox?currentSchema=events,public");
     run(0, CREATE);
     postgres.migrate(user(topic + "-migrate"), "twinbox?currentSchema=events,public");
     admin.execute("SELECT outbox_put('%s', '{}')".formatted(topic));
@@ -198,7 +235,7 @@ class GrantTest {
       delimiter = '|',
       value = {
         "INSERT INTO ledger_orders VALUES (1) | Move sample rows to sample-rows.sql",
-        "CREATE TABLE pubsub_outbox () | Leave those to the Job migrate",
+        "CREATE SCHEMA old CREATE TABLE pubsub_outbox () | Leave those to the Job migrate",
         "ROLLBACK; CREATE TABLE ledger_orders () | Run this file with psql",
         "COMMIT; CREATE TABLE other (a txt) | type \"txt\" does not exist"
       })
@@ -207,7 +244,7 @@ class GrantTest {
 
     assertThat(run(1, CREATE)).contains(error);
 
-    assertThat(admin.queryForList("SELECT FROM pg_tables WHERE schemaname = 'public'")).isEmpty();
+    assertThat(admin.queryForList("SELECT FROM pg_tables WHERE tableowner = 'admin'")).isEmpty();
   }
 
   @Test

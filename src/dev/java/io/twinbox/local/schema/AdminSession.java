@@ -20,7 +20,11 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.flywaydb.core.Flyway;
+import org.postgresql.Driver;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** An administrator's transaction in a deployed database. Closing without a commit rolls back. */
 public final class AdminSession implements AutoCloseable {
@@ -45,6 +49,8 @@ public final class AdminSession implements AutoCloseable {
       Map.of(
           "42P01",
           "Create the table with your migrations, or with psql. --create-tables runs a business-tables.sql only if none of its tables exists yet.",
+          "42883",
+          "If the function is Twinbox's, migrate the database first (docs/deploy.md#4-grant-rights-in-the-database).",
           "42501",
           NO_RIGHT,
           NOT_GRANTED,
@@ -56,12 +62,13 @@ public final class AdminSession implements AutoCloseable {
     }
   }
 
+  private final Properties login = new Properties();
   private final Connection connection;
   private final JdbcTemplate jdbc;
   private final PsqlScript tables = new PsqlScript(List.of(), "");
 
   public AdminSession(String url) throws SQLException {
-    connection = connect(ServerUrl.parse(url, "The database"), new Properties());
+    connection = connect(ServerUrl.parse(url, "The database"), login);
     jdbc = ThrowawayDatabase.jdbc(connection);
     connection.setAutoCommit(false);
     // Use one snapshot, so that other sessions' DDL is not mistaken for a script's effect.
@@ -116,6 +123,45 @@ public final class AdminSession implements AutoCloseable {
             users,
             processes.values().toArray(String[]::new))
         .forEach(grant -> execute(grant, grant));
+  }
+
+  /**
+   * Commits, and creates Twinbox's tables for their owner. Returns false and does nothing if the
+   * database has such tables, or if the administrator may not act as the owner.
+   */
+  public boolean migrateAs(String owner, String ownersUrl) throws SQLException {
+    if (jdbc.queryForObject(
+        SqlResources.read("io/twinbox/local/schema/has-outbox.sql"), Boolean.class)) {
+      return false;
+    }
+    String role = jdbc.queryForObject("SELECT quote_ident(?)", String.class, owner);
+    boolean borrows = !jdbc.queryForObject("SELECT pg_has_role(?, 'USAGE')", Boolean.class, owner);
+    Savepoint start = connection.setSavepoint();
+    try {
+      jdbc.execute(borrows ? "GRANT %s TO CURRENT_USER".formatted(role) : "");
+    } catch (DataAccessException _) {
+      connection.rollback(start);
+      return false;
+    }
+    connection.commit();
+    login.setProperty("options", "-c role=" + owner);
+    if (ownersUrl.contains("currentSchema=")) {
+      login.put("currentSchema", Driver.parseURL(ownersUrl, null).get("currentSchema"));
+    }
+    try {
+      Flyway.configure()
+          .dataSource(new DriverManagerDataSource(connection.getMetaData().getURL(), login))
+          .locations("classpath:sql/schema")
+          .table("twinbox_schema_history")
+          .baselineOnMigrate(true)
+          .baselineVersion("0")
+          .load()
+          .migrate();
+    } finally {
+      jdbc.execute(borrows ? "REVOKE %s FROM CURRENT_USER".formatted(role) : "");
+      connection.commit();
+    }
+    return true;
   }
 
   /**
