@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import com.google.pubsub.v1.Subscription;
+import io.twinbox.TwinboxApplication;
+import io.twinbox.command.Commands;
+import io.twinbox.dev.TwinboxDev;
 import io.twinbox.local.pubsub.TestPubSub;
 import io.twinbox.testing.ManagedPostgres;
 import io.twinbox.testing.Manual;
 import io.twinbox.testing.Tutorial;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.mock.env.MockEnvironment;
 
 /**
  * Runs the database commands and uses the settings of docs/serve.md and
@@ -85,7 +90,25 @@ class ServeManualTest {
             "PUBSUB_EMULATOR_HOST", pubSub.endpoint(), "BIGQUERY_EMULATOR_HOST", pubSub.endpoint());
   }
 
+  /** Runs the page's commands that create tables, in the page's order. */
+  private void createTables() {
+    for (String line : Manual.blockWith("serve", "twinbox grant").lines().toList()) {
+      if (line.equals("TWINBOX_MIGRATIONS=only twinbox")) {
+        migrate("metering", 0);
+      } else if (line.startsWith("twinbox grant")) {
+        String command =
+            line.replace("twinbox grant", "grant --deploy=" + root.resolve("deploy"))
+                .replace("@db.example.com:5432", ":change-me@" + postgres.address());
+        assertThat(
+                Commands.line(new MockEnvironment(), TwinboxApplication::run, new TwinboxDev())
+                    .execute(command.split(" ")))
+            .isZero();
+      }
+    }
+  }
+
   private TwinboxProcess serve() {
+    createTables();
     return withSettings(
             TwinboxProcess.command("serve", root.toString(), "--without=produce"), "metering")
         .start()
@@ -137,6 +160,20 @@ class ServeManualTest {
               "consume from the subscription usage-ledger")
           .doesNotContain("change-me");
     }
+  }
+
+  @Test
+  void sharedFilesAreCreatedTooAndMayUseTwinboxsFunctions() throws IOException {
+    Files.writeString(
+        root.resolve("topics/business-tables.sql"), "CREATE TABLE customer (id text)");
+    Files.writeString(
+        root.resolve("topics/usage/business-tables.sql"),
+        "CREATE FUNCTION remind() RETURNS void LANGUAGE sql AS $$ SELECT outbox_schedule('usage', '{}', event_key => id, due_at => now()) FROM customer $$");
+
+    createTables();
+
+    assertThat(postgres.objectsIn("metering", "public"))
+        .containsExactlyInAnyOrder("customer", "remind", "ledger_usage", "cashbook_payments");
   }
 
   @Test
