@@ -203,24 +203,6 @@ CREATE TABLE pubsub_outbox_source (
   CONSTRAINT pubsub_outbox_source_pkey PRIMARY KEY (topic_name, hash)
 );
 
--- What the processes that receive a topic's webhooks have reported.
-CREATE TABLE receive_status (
-  topic_name text COLLATE "C" NOT NULL,
-  source text NOT NULL,
-  -- Short hashes of the secrets in use.
-  secrets text[] NOT NULL,
-  seen_at timestamptz NOT NULL DEFAULT now(),
-  accepted_at timestamptz,
-  -- How many requests have been refused, for each reason.
-  refused jsonb NOT NULL DEFAULT '{}'::jsonb,
-  refused_at timestamptz,
-  -- Since when every request with the header of a signature has been refused.
-  refusing_since timestamptz,
-  -- Signed requests that could not become events, and that no operator has accepted yet.
-  unusable bigint NOT NULL DEFAULT 0,
-  CONSTRAINT receive_status_pkey PRIMARY KEY (topic_name)
-);
-
 -- The pairs of totals that a consumer's maintain has found in its folder.
 CREATE TABLE reconcile_pair (
   consumer text COLLATE "C" NOT NULL,
@@ -581,6 +563,24 @@ CREATE TABLE twinbox_process (
   CONSTRAINT twinbox_process_pkey PRIMARY KEY (id)
 );
 
+-- What the processes that receive a topic's webhooks have reported.
+CREATE TABLE twinbox_receive_status (
+  topic_name text COLLATE "C" NOT NULL,
+  source text NOT NULL,
+  -- Short hashes of the secrets in use.
+  secrets text[] NOT NULL,
+  seen_at timestamptz NOT NULL DEFAULT now(),
+  accepted_at timestamptz,
+  -- How many requests have been refused, for each reason.
+  refused jsonb NOT NULL DEFAULT '{}'::jsonb,
+  refused_at timestamptz,
+  -- Since when every request with the header of a signature has been refused.
+  refusing_since timestamptz,
+  -- Signed requests that could not become events, and that no operator has accepted yet.
+  unusable bigint NOT NULL DEFAULT 0,
+  CONSTRAINT twinbox_receive_status_pkey PRIMARY KEY (topic_name)
+);
+
 -- A requested run for a consumer, or for a query (TOPIC/SOURCE). It takes the lease in twinbox_tick.
 CREATE TABLE twinbox_request (
   audit_id bigint NOT NULL,
@@ -939,7 +939,7 @@ FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM tw
       GROUP BY topic, source
       UNION ALL
       SELECT 'receive', topic_name || '/' || source, seen_at, seen_at < now() - interval '5 minutes', false
-      FROM receive_status) AS known (part, name, seen_at, is_silent, is_maintained)
+      FROM twinbox_receive_status) AS known (part, name, seen_at, is_silent, is_maintained)
 LEFT JOIN twinbox_retirement USING (part, name)
 CROSS JOIN coalesce(retired_at >= coalesce(seen_at, retired_at) AND NOT is_maintained, false) AS is_retired;
 
@@ -1501,25 +1501,6 @@ WHERE seen_at > now() - interval '30 seconds';
 -- pubsub_outbox_keep_queued() RETURNS trigger
 --   Defined in V22, V55, V62.
 
--- receive_accept(topic text, reason text) RETURNS bigint
---   Ends the alarms about a topic's refused webhooks. The counts stay.
---   Defined in V77.
-
--- receive_recall_sources(topic text) RETURNS void
---   Before a topic receives its first webhook, records the sources with which services have emitted its events. One may be
---   an earlier receiver, whose events would look new under another source.
---   Defined in V77.
-
--- receive_report(topic text, its_source text, its_secrets text[], counts jsonb) RETURNS void
---   Records that a topic's receiver is running, and adds what it has counted since its last report, such as {"accepted": 9,
---   "no key": 1}.
---   Defined in V77.
-
--- receive_start(topic text, its_source text, its_secrets text[]) RETURNS text
---   Returns another topic whose running receiver has one of these secrets. If there is none, records that this topic's
---   receiver has started.
---   Defined in V77.
-
 -- reconcile_accept(its_consumer text, its_name text, why text) RETURNS bigint
 --   Records that an operator accepts what `reconcile` has found in a pair of totals or, with an empty name, in a folder's
 --   events. Nothing is corrected.
@@ -1769,6 +1750,25 @@ WHERE seen_at > now() - interval '30 seconds';
 --   searched for message keys too. An event key is tried in all of the topic's sources, unless a source is given. The
 --   setting twinbox.any_source overrides that.
 --   Defined in V28, V62, V67.
+
+-- twinbox_receive_accept(topic text, reason text) RETURNS bigint
+--   Ends the alarms about a topic's refused webhooks. The counts stay.
+--   Defined in V77.
+
+-- twinbox_receive_recall_sources(topic text) RETURNS void
+--   Before a topic receives its first webhook, records the sources with which services have emitted its events. One may be
+--   an earlier receiver, whose events would look new under another source.
+--   Defined in V77.
+
+-- twinbox_receive_report(topic text, its_source text, its_secrets text[], counts jsonb) RETURNS void
+--   Records that a topic's receiver is running, and adds what it has counted since its last report, such as {"accepted": 9,
+--   "no key": 1}.
+--   Defined in V77.
+
+-- twinbox_receive_start(topic text, its_source text, its_secrets text[]) RETURNS text
+--   Returns another topic whose running receiver has one of these secrets. If there is none, records that this topic's
+--   receiver has started.
+--   Defined in V77.
 
 -- twinbox_refuse(message text) RETURNS bigint
 --   Raises an error with the given message, which a plain SQL statement cannot do.

@@ -1,17 +1,17 @@
 -- The functions of the route set receive. Edit them here, and generate a migration as CONTRIBUTING.md describes. Twinbox runs only the migrations.
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
--- ==== receive_accept
+-- ==== twinbox_receive_accept
 -- Ends the alarms about a topic's refused webhooks. The counts stay.
 
-CREATE OR REPLACE FUNCTION receive_accept(topic text, reason text)
+CREATE OR REPLACE FUNCTION twinbox_receive_accept(topic text, reason text)
 RETURNS bigint
 LANGUAGE sql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
   WITH accepted AS (
-    UPDATE receive_status SET unusable = 0, refusing_since = NULL
+    UPDATE twinbox_receive_status SET unusable = 0, refusing_since = NULL
     WHERE topic_name = topic AND (unusable > 0 OR refusing_since IS NOT NULL)
     RETURNING topic_name
   )
@@ -19,11 +19,11 @@ AS $$
   FROM accepted
 $$;
 
--- ==== receive_recall_sources
+-- ==== twinbox_receive_recall_sources
 -- Before a topic receives its first webhook, records the sources with which services have emitted its events. One may be an earlier receiver,
 -- whose events would look new under another source.
 
-CREATE OR REPLACE FUNCTION receive_recall_sources(topic text)
+CREATE OR REPLACE FUNCTION twinbox_receive_recall_sources(topic text)
 RETURNS void
 LANGUAGE sql
 SET search_path FROM CURRENT
@@ -40,17 +40,17 @@ AS $$
   ON CONFLICT DO NOTHING
 $$;
 
--- ==== receive_report
+-- ==== twinbox_receive_report
 -- Records that a topic's receiver is running, and adds what it has counted since its last report, such as {"accepted": 9, "no key": 1}.
 
-CREATE OR REPLACE FUNCTION receive_report(topic text, its_source text, its_secrets text[], counts jsonb)
+CREATE OR REPLACE FUNCTION twinbox_receive_report(topic text, its_source text, its_secrets text[], counts jsonb)
 RETURNS void
 LANGUAGE sql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
-  INSERT INTO receive_status (topic_name, source, secrets) VALUES (topic, its_source, its_secrets) ON CONFLICT DO NOTHING;
-  UPDATE receive_status
+  INSERT INTO twinbox_receive_status (topic_name, source, secrets) VALUES (topic, its_source, its_secrets) ON CONFLICT DO NOTHING;
+  UPDATE twinbox_receive_status
   SET source = its_source,
       secrets = its_secrets,
       seen_at = now(),
@@ -63,10 +63,10 @@ AS $$
   WHERE topic_name = topic
 $$;
 
--- ==== receive_start
+-- ==== twinbox_receive_start
 -- Returns another topic whose running receiver has one of these secrets. If there is none, records that this topic's receiver has started.
 
-CREATE OR REPLACE FUNCTION receive_start(topic text, its_source text, its_secrets text[])
+CREATE OR REPLACE FUNCTION twinbox_receive_start(topic text, its_source text, its_secrets text[])
 RETURNS text
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
@@ -76,10 +76,10 @@ DECLARE
   other text;
 BEGIN
   -- Of two receivers that start together, the second must see the first.
-  PERFORM pg_advisory_xact_lock(hashtext('receive_start'));
-  other := min(topic_name) FROM receive_status WHERE topic_name <> topic AND secrets && its_secrets AND seen_at > now() - interval '1 minute';
+  PERFORM pg_advisory_xact_lock(hashtext('twinbox_receive_start'));
+  other := min(topic_name) FROM twinbox_receive_status WHERE topic_name <> topic AND secrets && its_secrets AND seen_at > now() - interval '1 minute';
   IF other IS NULL THEN
-    PERFORM receive_report(topic, its_source, its_secrets, '{}');
+    PERFORM twinbox_receive_report(topic, its_source, its_secrets, '{}');
   END IF;
   RETURN other;
 END

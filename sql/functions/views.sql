@@ -307,7 +307,7 @@ FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM tw
       GROUP BY topic, source
       UNION ALL
       SELECT 'receive', topic_name || '/' || source, seen_at, seen_at < now() - interval '5 minutes', false
-      FROM receive_status) AS known (part, name, seen_at, is_silent, is_maintained)
+      FROM twinbox_receive_status) AS known (part, name, seen_at, is_silent, is_maintained)
 LEFT JOIN twinbox_retirement USING (part, name)
 CROSS JOIN coalesce(retired_at >= coalesce(seen_at, retired_at) AND NOT is_maintained, false) AS is_retired;
 

@@ -4,4 +4,4 @@
 SELECT topic_name AS topic,
        extract(EPOCH FROM now() - accepted_at) AS accepted_age_seconds,
        CAST((unusable > 0 OR refusing_since < now() - interval '1 hour') IS TRUE AS int) AS needs_repair
-FROM receive_status
+FROM twinbox_receive_status

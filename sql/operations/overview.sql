@@ -71,7 +71,7 @@ detailed (step, name, state, count, since, error, detail) AS (
   SELECT 1, source, 'next run', NULL, due_at, NULL, schedule FROM produce_schedule WHERE topic_name = :topic
   UNION ALL
   SELECT 0, source, state, count, since, NULL, detail
-  FROM (SELECT topic_name, source, accepted_at, refused, refused_at, refusing_since, unusable FROM receive_status WHERE topic_name = :topic) AS status
+  FROM (SELECT topic_name, source, accepted_at, refused, refused_at, refusing_since, unusable FROM twinbox_receive_status WHERE topic_name = :topic) AS status
   JOIN part ON (part.part, part.name) = ('receive', topic_name || '/' || source),
   LATERAL (SELECT CAST(sum(CAST(value AS bigint)) AS bigint) AS requests, string_agg(key || ': ' || value, ', ' ORDER BY key) AS reasons
            FROM jsonb_each_text(refused)) AS refusal,

@@ -21,7 +21,7 @@ BEGIN
            CASE
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
              WHEN p.proname IN ('outbox_put', 'outbox_schedule', 'outbox_cancel') THEN 'twinbox_emit, twinbox_consume'
-             WHEN p.proname IN ('outbox_receive', 'receive_recall_sources', 'receive_report', 'receive_start') THEN NULL
+             WHEN p.proname IN ('outbox_receive', 'twinbox_receive_recall_sources', 'twinbox_receive_report', 'twinbox_receive_start') THEN NULL
              WHEN p.proname = 'outbox_move_due' THEN 'twinbox_dispatch'
              WHEN p.proname = 'twinbox_report_routes' THEN 'twinbox_consume, twinbox_dispatch, twinbox_produce'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
@@ -48,7 +48,7 @@ BEGIN
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
         'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received', 'twinbox_spell_keys', 'pubsub_outbox_keep_queued',
         'twinbox_ids', 'twinbox_versions', 'produce_known_attributes', 'twinbox_swap_dry_run',
-        'outbox_receive', 'receive_accept', 'receive_recall_sources', 'receive_report', 'receive_start')
+        'outbox_receive', 'twinbox_receive_accept', 'twinbox_receive_recall_sources', 'twinbox_receive_report', 'twinbox_receive_start')
   LOOP
     IF converts THEN
       -- Some overloads of outbox_put and outbox_schedule only convert their arguments and call the main overload. Anybody may execute them,
@@ -136,7 +136,7 @@ BEGIN
     TO twinbox_maintain;
   GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open, reconcile_unequal TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
-  GRANT SELECT (topic_name, source, accepted_at, refused, refused_at, refusing_since, unusable) ON receive_status TO twinbox_maintain;
+  GRANT SELECT (topic_name, source, accepted_at, refused, refused_at, refusing_since, unusable) ON twinbox_receive_status TO twinbox_maintain;
   GRANT UPDATE (examples, left_out) ON reconcile_result TO twinbox_maintain;
   -- Locking a row requires an UPDATE permission, so grant it on payload_hash, a generated column that nobody can write.
   GRANT DELETE, UPDATE (payload_hash) ON pubsub_outbox TO twinbox_maintain;
@@ -158,7 +158,8 @@ BEGIN
   END IF;
 
   GRANT SELECT ON twinbox_schema_history TO twinbox_receive;
-  GRANT EXECUTE ON FUNCTION outbox_receive, receive_recall_sources, receive_report, receive_start, twinbox_use_names TO twinbox_receive;
+  GRANT EXECUTE ON FUNCTION outbox_receive, twinbox_receive_recall_sources, twinbox_receive_report, twinbox_receive_start, twinbox_use_names
+    TO twinbox_receive;
 END
 $$;
 

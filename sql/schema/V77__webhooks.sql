@@ -1,6 +1,6 @@
 -- The route set receive.
 
-CREATE TABLE receive_status (
+CREATE TABLE twinbox_receive_status (
   topic_name     text COLLATE "C" NOT NULL,
   source         text NOT NULL,
   secrets        text[] NOT NULL,
@@ -10,14 +10,14 @@ CREATE TABLE receive_status (
   refused_at     timestamptz,
   refusing_since timestamptz,
   unusable       bigint NOT NULL DEFAULT 0,
-  CONSTRAINT receive_status_pkey PRIMARY KEY (topic_name)
+  CONSTRAINT twinbox_receive_status_pkey PRIMARY KEY (topic_name)
 );
 
-COMMENT ON TABLE receive_status IS 'What the processes that receive a topic''s webhooks have reported.';
-COMMENT ON COLUMN receive_status.secrets IS 'Short hashes of the secrets in use.';
-COMMENT ON COLUMN receive_status.refused IS 'How many requests have been refused, for each reason.';
-COMMENT ON COLUMN receive_status.refusing_since IS 'Since when every request with the header of a signature has been refused.';
-COMMENT ON COLUMN receive_status.unusable IS 'Signed requests that could not become events, and that no operator has accepted yet.';
+COMMENT ON TABLE twinbox_receive_status IS 'What the processes that receive a topic''s webhooks have reported.';
+COMMENT ON COLUMN twinbox_receive_status.secrets IS 'Short hashes of the secrets in use.';
+COMMENT ON COLUMN twinbox_receive_status.refused IS 'How many requests have been refused, for each reason.';
+COMMENT ON COLUMN twinbox_receive_status.refusing_since IS 'Since when every request with the header of a signature has been refused.';
+COMMENT ON COLUMN twinbox_receive_status.unusable IS 'Signed requests that could not become events, and that no operator has accepted yet.';
 
 -- The rest of this file is generated from sql/functions. See CONTRIBUTING.md.
 
@@ -75,14 +75,14 @@ $$;
 COMMENT ON FUNCTION outbox_receive(text,text,text,bytea,jsonb) IS
   'Emits a webhook''s event like outbox_put, and returns its id. A sender may change the body when it repeats a request, so only other attributes make a repeat a changed row.';
 
-CREATE OR REPLACE FUNCTION receive_accept(topic text, reason text)
+CREATE OR REPLACE FUNCTION twinbox_receive_accept(topic text, reason text)
 RETURNS bigint
 LANGUAGE sql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
   WITH accepted AS (
-    UPDATE receive_status SET unusable = 0, refusing_since = NULL
+    UPDATE twinbox_receive_status SET unusable = 0, refusing_since = NULL
     WHERE topic_name = topic AND (unusable > 0 OR refusing_since IS NOT NULL)
     RETURNING topic_name
   )
@@ -90,10 +90,10 @@ AS $$
   FROM accepted
 $$;
 
-COMMENT ON FUNCTION receive_accept(text,text) IS
+COMMENT ON FUNCTION twinbox_receive_accept(text,text) IS
   'Ends the alarms about a topic''s refused webhooks. The counts stay.';
 
-CREATE OR REPLACE FUNCTION receive_recall_sources(topic text)
+CREATE OR REPLACE FUNCTION twinbox_receive_recall_sources(topic text)
 RETURNS void
 LANGUAGE sql
 SET search_path FROM CURRENT
@@ -110,17 +110,17 @@ AS $$
   ON CONFLICT DO NOTHING
 $$;
 
-COMMENT ON FUNCTION receive_recall_sources(text) IS
+COMMENT ON FUNCTION twinbox_receive_recall_sources(text) IS
   'Before a topic receives its first webhook, records the sources with which services have emitted its events. One may be an earlier receiver, whose events would look new under another source.';
 
-CREATE OR REPLACE FUNCTION receive_report(topic text, its_source text, its_secrets text[], counts jsonb)
+CREATE OR REPLACE FUNCTION twinbox_receive_report(topic text, its_source text, its_secrets text[], counts jsonb)
 RETURNS void
 LANGUAGE sql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
-  INSERT INTO receive_status (topic_name, source, secrets) VALUES (topic, its_source, its_secrets) ON CONFLICT DO NOTHING;
-  UPDATE receive_status
+  INSERT INTO twinbox_receive_status (topic_name, source, secrets) VALUES (topic, its_source, its_secrets) ON CONFLICT DO NOTHING;
+  UPDATE twinbox_receive_status
   SET source = its_source,
       secrets = its_secrets,
       seen_at = now(),
@@ -133,10 +133,10 @@ AS $$
   WHERE topic_name = topic
 $$;
 
-COMMENT ON FUNCTION receive_report(text,text,text[],jsonb) IS
+COMMENT ON FUNCTION twinbox_receive_report(text,text,text[],jsonb) IS
   'Records that a topic''s receiver is running, and adds what it has counted since its last report, such as {"accepted": 9, "no key": 1}.';
 
-CREATE OR REPLACE FUNCTION receive_start(topic text, its_source text, its_secrets text[])
+CREATE OR REPLACE FUNCTION twinbox_receive_start(topic text, its_source text, its_secrets text[])
 RETURNS text
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
@@ -146,16 +146,16 @@ DECLARE
   other text;
 BEGIN
   -- Of two receivers that start together, the second must see the first.
-  PERFORM pg_advisory_xact_lock(hashtext('receive_start'));
-  other := min(topic_name) FROM receive_status WHERE topic_name <> topic AND secrets && its_secrets AND seen_at > now() - interval '1 minute';
+  PERFORM pg_advisory_xact_lock(hashtext('twinbox_receive_start'));
+  other := min(topic_name) FROM twinbox_receive_status WHERE topic_name <> topic AND secrets && its_secrets AND seen_at > now() - interval '1 minute';
   IF other IS NULL THEN
-    PERFORM receive_report(topic, its_source, its_secrets, '{}');
+    PERFORM twinbox_receive_report(topic, its_source, its_secrets, '{}');
   END IF;
   RETURN other;
 END
 $$;
 
-COMMENT ON FUNCTION receive_start(text,text,text[]) IS
+COMMENT ON FUNCTION twinbox_receive_start(text,text,text[]) IS
   'Returns another topic whose running receiver has one of these secrets. If there is none, records that this topic''s receiver has started.';
 
 CREATE OR REPLACE FUNCTION twinbox_versions(action text, ids text[])
@@ -169,9 +169,9 @@ AS $$
   SELECT call_lock(ARRAY(SELECT CAST(substring(unnest(ids) FROM '^stored:([0-9]{1,18})$') AS bigint)));
   SELECT FROM twinbox_pause WHERE action = 'resume' AND part || ' ' || name = ANY (ids) FOR UPDATE;
   SELECT FROM produce_changed WHERE action = 'accept_changed' AND id = ANY (ARRAY(SELECT twinbox_uuid(unnest(ids)))) ORDER BY id FOR UPDATE;
-  SELECT FROM receive_status WHERE action = 'accept_refused' AND 'webhooks of ' || topic_name = ANY (ids) FOR UPDATE;
+  SELECT FROM twinbox_receive_status WHERE action = 'accept_refused' AND 'webhooks of ' || topic_name = ANY (ids) FOR UPDATE;
   SELECT array_agg(left(md5(concat(CASE
-    WHEN action = 'accept_refused' THEN (SELECT concat(unusable, ' ', extract(EPOCH FROM refusing_since)) FROM receive_status WHERE 'webhooks of ' || topic_name = given)
+    WHEN action = 'accept_refused' THEN (SELECT concat(unusable, ' ', extract(EPOCH FROM refusing_since)) FROM twinbox_receive_status WHERE 'webhooks of ' || topic_name = given)
     WHEN action = 'resume' THEN (SELECT concat(id, reason) FROM twinbox_pause WHERE part || ' ' || name = given)
     WHEN action IN ('produce_allow', 'produce_set_watermark') THEN (SELECT CAST(max(id) AS text) FROM twinbox_audit AS a WHERE a.action = twinbox_versions.action)
     WHEN action = 'accept_changed' THEN (SELECT CAST(payload_hash AS text) FROM produce_changed WHERE id = twinbox_uuid(given))
@@ -206,7 +206,7 @@ FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM tw
       GROUP BY topic, source
       UNION ALL
       SELECT 'receive', topic_name || '/' || source, seen_at, seen_at < now() - interval '5 minutes', false
-      FROM receive_status) AS known (part, name, seen_at, is_silent, is_maintained)
+      FROM twinbox_receive_status) AS known (part, name, seen_at, is_silent, is_maintained)
 LEFT JOIN twinbox_retirement USING (part, name)
 CROSS JOIN coalesce(retired_at >= coalesce(seen_at, retired_at) AND NOT is_maintained, false) AS is_retired;
 

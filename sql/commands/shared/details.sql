@@ -4,7 +4,7 @@ SELECT CASE :action
   WHEN 'accept_refused' THEN (
     SELECT concat_ws(' ', 'Signed requests that could not become events: ' || nullif(unusable, 0) || '.',
                      'All requests have been refused since ' || date_trunc('second', refusing_since) || '.')
-    FROM receive_status
+    FROM twinbox_receive_status
     WHERE 'webhooks of ' || topic_name = given)
   WHEN 'reconcile_accept' THEN (
     SELECT CASE WHEN differing = 0 THEN reason

@@ -27,4 +27,4 @@ CREATE FUNCTION find_difference(amount text) RETURNS void LANGUAGE sql AS $$
   FROM jsonb_build_array(jsonb_build_object('group', '{"customer": "C-1"}'::jsonb, 'column', 'total', 'bigquery', '0', 'postgres', amount, 'difference', amount)) AS amounts
 $$;
 SELECT find_difference('0.01');
-SELECT receive_report('orders', 'stripe', '{}', '{"no key": 1}');
+SELECT twinbox_receive_report('orders', 'stripe', '{}', '{"no key": 1}');

@@ -67,7 +67,7 @@ public class NameCheck {
       names.add(new Name(QUERY, hash, hash.isEmpty() ? "" : topic));
     }
     if (properties.routes().contains("receive")) {
-      jdbc.sql("SELECT receive_recall_sources(?)").param(topic).query().singleRow();
+      jdbc.sql("SELECT twinbox_receive_recall_sources(?)").param(topic).query().singleRow();
       String key = settings.getRequiredProperty("twinbox.receive.key").replace(" ", "");
       names.add(new Name(SENDER, topic, settings.getProperty(SENDER)));
       names.add(new Name("twinbox.receive.key", topic, key));

@@ -31,7 +31,7 @@ final class Counts {
   /** Asks the database, because the other topics may be received by other processes. */
   void start(List<String> secrets) {
     String other =
-        jdbc.sql("SELECT receive_start(?, ?, ?)")
+        jdbc.sql("SELECT twinbox_receive_start(?, ?, ?)")
             .params(topic, source, secrets.toArray(String[]::new))
             .query(String.class)
             .list()
@@ -53,7 +53,7 @@ final class Counts {
     unreported.removeAllZeros();
     Map<String, Long> counts = Map.copyOf(unreported.asMap());
     try {
-      jdbc.sql("SELECT receive_report(?, ?, ?, CAST(? AS jsonb))")
+      jdbc.sql("SELECT twinbox_receive_report(?, ?, ?, CAST(? AS jsonb))")
           .params(
               topic, source, secrets.toArray(String[]::new), JSON.valueToTree(counts).toString())
           .query()

@@ -5,7 +5,7 @@ import java.util.Locale;
 /** Ends a request. It holds nothing of the request, which may be a stranger's. */
 final class Refusal extends Exception {
 
-  /** The function receive_report and the manual know these reasons by their names. */
+  /** The function twinbox_receive_report and the manual know these reasons by their names. */
   enum Reason {
     NO_SIGNATURE(401),
     WRONG_SIGNATURE(401),

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
-import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.StartupException;
@@ -54,11 +53,9 @@ final class Signatures {
 
   private void add(String setting, Environment settings) {
     String secret =
-        TopicSettings.lacks(settings, setting)
-            ? ""
-            : Secrets.withoutLineBreak(settings.getRequiredProperty(setting));
+        TopicSettings.lacks(settings, setting) ? "" : settings.getRequiredProperty(setting).strip();
     String bare = secret.replaceFirst("^whsec_", "");
-    if (bare.isBlank()) {
+    if (bare.isEmpty()) {
       throw invalid(setting, "is empty, or refers to a variable that is not set");
     }
     try {

@@ -31,7 +31,7 @@ class DryRunsTest extends CommandTestBase {
       """
       accept-changed                                                 | SELECT outbox_put('orders', 'z', event_key => 'A-1007', source => 'shop')
       accept-name setting=twinbox.source used_by=orders value=new    | SELECT twinbox_accept_name('twinbox.source', 'orders', 'new', 'other')
-      accept-refused                                                 | UPDATE receive_status SET unusable = 2
+      accept-refused                                                 | UPDATE twinbox_receive_status SET unusable = 2
       call-answer id=unknown answer=paid                             | UPDATE transactional_inbox_call SET key_number = 2
       call-never-made ids=unknown                                    | UPDATE transactional_inbox_call SET open_calls = 2
       call-repeat ids=refused                                        | UPDATE transactional_inbox_call SET key_number = 2

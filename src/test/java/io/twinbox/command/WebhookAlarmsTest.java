@@ -16,11 +16,13 @@ class WebhookAlarmsTest extends CommandTestBase {
   }
 
   private void report(String counts) {
-    jdbc.queryForList("SELECT receive_report('orders', 'stripe', '{}', CAST(? AS jsonb))", counts);
+    jdbc.queryForList(
+        "SELECT twinbox_receive_report('orders', 'stripe', '{}', CAST(? AS jsonb))", counts);
   }
 
   private void anHourPasses() {
-    jdbc.execute("UPDATE receive_status SET refusing_since = refusing_since - interval '61 min'");
+    jdbc.execute(
+        "UPDATE twinbox_receive_status SET refusing_since = refusing_since - interval '61 min'");
   }
 
   private List<String> trouble() throws IOException {
@@ -71,7 +73,7 @@ class WebhookAlarmsTest extends CommandTestBase {
   @Test
   void aSilentReceiverIsReportedUntilItIsRetired() throws IOException {
     report("{}");
-    jdbc.execute("UPDATE receive_status SET seen_at = now() - interval '6 min'");
+    jdbc.execute("UPDATE twinbox_receive_status SET seen_at = now() - interval '6 min'");
     assertThat(trouble()).containsExactly("not running delayed");
     assertThat(out.toString()).contains("twinbox retire --name=orders/stripe");
 

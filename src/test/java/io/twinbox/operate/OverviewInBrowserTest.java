@@ -51,7 +51,7 @@ class OverviewInBrowserTest extends TwinboxTest {
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, failures, due_at, reason)
         VALUES ('ledger', 'E-1', 1, 'an invoice', '{}', 10, 10, 'infinity', 'no account');
         SELECT twinbox_pause('dispatch', 'orders', 'INC-7');
-        SELECT receive_report('orders', 'stripe', '{}', '{"accepted": 9, "no key": 1, "wrong signature": 2}');
+        SELECT twinbox_receive_report('orders', 'stripe', '{}', '{"accepted": 9, "no key": 1, "wrong signature": 2}');
         INSERT INTO twinbox_request (audit_id, job, name, outcome, summary)
         VALUES (99, 'reconcile', 'tax', 'failed', 'The run found something to repair.'), (99, 'reconcile', 'ledger', 'failed', 'The run timed out.')
         """);

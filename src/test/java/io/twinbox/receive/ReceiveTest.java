@@ -58,7 +58,8 @@ class ReceiveTest extends TwinboxTest {
 
   private String refused() {
     running().getLast().getBean(Receiver.class).report();
-    return jdbc.queryForObject("SELECT CAST(refused AS text) FROM receive_status", String.class);
+    return jdbc.queryForObject(
+        "SELECT CAST(refused AS text) FROM twinbox_receive_status", String.class);
   }
 
   @Test
@@ -244,7 +245,7 @@ class ReceiveTest extends TwinboxTest {
 
     assertThat(new Sender(port, "a+b~c.d", SECRET).send(event("evt_1", "paid"))).isEqualTo(200);
     assertThat(refused()).isEqualTo("{}");
-    assertThat(count("receive_status WHERE accepted_at IS NOT NULL")).isOne();
+    assertThat(count("twinbox_receive_status WHERE accepted_at IS NOT NULL")).isOne();
     assertThatThrownBy(() -> jdbc.execute("SET ROLE twinbox_receive; TABLE pubsub_outbox"))
         .hasStackTraceContaining("permission denied");
   }
@@ -262,7 +263,7 @@ class ReceiveTest extends TwinboxTest {
 
     stop(running().getFirst());
     receive("receive", refunds);
-    assertThat(count("receive_status")).isEqualTo(2);
+    assertThat(count("twinbox_receive_status")).isEqualTo(2);
   }
 
   @Test

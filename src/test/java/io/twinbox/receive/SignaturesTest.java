@@ -71,7 +71,7 @@ class SignaturesTest {
   @ParameterizedTest
   @CsvSource({"stripe", "standard-webhooks"})
   void whatTheSendersLibraryHasSignedIsAcceptedForFiveMinutes(String scheme) throws Exception {
-    Signatures signatures = signatures(scheme, SECRET + "\r\n", "");
+    Signatures signatures = signatures(scheme, SECRET + " \r\n", "");
 
     assertThat(verdict(signatures, signed(scheme, SECRET, NOW - 300))).isEqualTo("accepted");
     assertThat(verdict(signatures, signed(scheme, SECRET, NOW + 300))).isEqualTo("accepted");

@@ -76,7 +76,7 @@ class ServeWebhooksTest {
 
     service.close();
     assertThatThrownBy(() -> orders.send("{}")).isInstanceOf(ConnectException.class);
-    assertThat(services.count("receive_status WHERE accepted_at IS NOT NULL")).isEqualTo(2);
+    assertThat(services.count("twinbox_receive_status WHERE accepted_at IS NOT NULL")).isEqualTo(2);
   }
 
   @Test

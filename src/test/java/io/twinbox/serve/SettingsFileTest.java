@@ -55,7 +55,8 @@ class SettingsFileTest {
     assumeTrue(!run("sh", "command -v " + shell).isEmpty(), shell + " is not installed");
     Files.writeString(
         root.resolve("metering.env"),
-        String.join("\n", SETTINGS)
+        "\uFEFF"
+            + String.join("\n", SETTINGS)
             + "\n\n \t\n\r\n# It's a comment\n  #TEST_COMMENT=1\n \tTEST_INDENTED=1\nTEST_LAST=0\nTEST_CRLF=2\r\nTEST_LAST=3");
 
     assertThat(launch(shell + " ../bin/twinbox"))
