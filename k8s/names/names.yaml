@@ -25,6 +25,14 @@ replacements:
           - spec.selector.matchLabels.[twinbox.io/topic]
         options: *create
       - select:
+          kind: Service
+          name: receive
+          labelSelector: app.kubernetes.io/name=twinbox
+        fieldPaths:
+          - metadata.labels.[twinbox.io/topic]
+          - spec.selector.[twinbox.io/topic]
+        options: *create
+      - select:
           kind: ServiceAccount
         fieldPaths:
           - metadata.annotations.[iam.gke.io/gcp-service-account]
@@ -33,6 +41,13 @@ replacements:
       - select:
           kind: Deployment
           name: consume
+        fieldPaths:
+          - spec.template.spec.containers.0.envFrom.2.secretRef.name
+        options: *first-word
+      - select:
+          kind: Deployment
+          name: receive
+          labelSelector: app.kubernetes.io/name=twinbox
         fieldPaths:
           - spec.template.spec.containers.0.envFrom.2.secretRef.name
         options: *first-word

@@ -1,4 +1,4 @@
-# The workloads of all five processes. An overlay chooses among them in k8s/processes.
+# The workloads of all processes. An overlay chooses among them in k8s/processes.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -185,6 +185,46 @@ items:
                 limits:
                   memory: 1280Mi
 
+  # Puts a sender's webhooks into the outbox. Any number of pods.
+  - apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      name: receive
+    spec:
+      replicas: 2
+      strategy:
+        rollingUpdate:
+          maxUnavailable: 0
+      selector:
+        matchLabels:
+          app.kubernetes.io/component: receive
+      template:
+        metadata:
+          labels:
+            app.kubernetes.io/component: receive
+        spec:
+          <<: *pod
+          serviceAccountName: receive
+          # Includes preStop.
+          terminationGracePeriodSeconds: 120
+          containers:
+            - <<: *twinbox
+              env:
+                - name: TWINBOX_ROUTES
+                  value: receive
+                - name: JAVA_TOOL_OPTIONS
+                  value: -XX:TieredStopAtLevel=1
+              ports:
+                - name: http
+                  containerPort: 8080
+                - name: webhooks
+                  containerPort: 8081
+              # A load balancer keeps sending requests to a stopping pod for a while. The action `sleep` would need Kubernetes 1.30.
+              lifecycle:
+                preStop:
+                  exec:
+                    command: [sleep, "60"]
+
   # Runs the topic's query. Two runs at the same time would do no harm, but both would be billed.
   - apiVersion: batch/v1
     kind: CronJob

@@ -33,3 +33,10 @@ metadata:
   name: migrate
   annotations:
     iam.gke.io/gcp-service-account: NAME-migrate@PROJECT
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: receive
+  annotations:
+    iam.gke.io/gcp-service-account: NAME-receive@PROJECT

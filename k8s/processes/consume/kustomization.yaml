@@ -5,7 +5,7 @@ resources:
   - ../all
 patches:
   - target:
-      name: dispatch|maintain|produce|migrate
+      name: dispatch|maintain|produce|migrate|receive
     patch: '{$patch: delete, kind: Any, metadata: {name: any}}'
   # The consumer's own secrets, such as PROVIDER_KEY. k8s/names replaces NAME.
   - target:

@@ -5,5 +5,5 @@ resources:
   - ../all
 patches:
   - target:
-      name: consume|maintain|produce|migrate
+      name: consume|maintain|produce|migrate|receive
     patch: '{$patch: delete, kind: Any, metadata: {name: any}}'

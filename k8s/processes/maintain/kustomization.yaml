@@ -5,5 +5,5 @@ resources:
   - ../all
 patches:
   - target:
-      name: dispatch|consume|produce|migrate
+      name: dispatch|consume|produce|migrate|receive
     patch: '{$patch: delete, kind: Any, metadata: {name: any}}'

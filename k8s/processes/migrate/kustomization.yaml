@@ -5,5 +5,5 @@ resources:
   - ../all
 patches:
   - target:
-      name: dispatch|consume|maintain|produce
+      name: dispatch|consume|maintain|produce|receive
     patch: '{$patch: delete, kind: Any, metadata: {name: any}}'

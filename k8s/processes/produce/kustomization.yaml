@@ -5,5 +5,5 @@ resources:
   - ../all
 patches:
   - target:
-      name: dispatch|consume|maintain|migrate
+      name: dispatch|consume|maintain|migrate|receive
     patch: '{$patch: delete, kind: Any, metadata: {name: any}}'
