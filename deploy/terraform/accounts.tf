@@ -8,13 +8,22 @@ locals {
   )
 
   # The service on Cloud Run uses this account too, so Twinbox's tables keep their owner when a project moves.
-  owner     = "${var.migrate_with}-migrate"
-  processes = var.kubernetes ? local.pods : { (local.owner) = "migrate" }
+  owner = "${var.migrate_with}-migrate"
+
+  # On Cloud Run, one public service receives the webhooks of all topics.
+  receiving = [for name, topic in var.topics : name if topic.receive]
+  public    = var.cloud_run && length(local.receiving) > 0 ? ["${var.migrate_with}-receive"] : []
+
+  processes = merge(
+    var.kubernetes ? local.pods : { (local.owner) = "migrate" },
+    { for name in local.public : name => "receive" },
+  )
 
   # The process of each account. A folder that is both a topic and its consumer has one maintain.
   pods = merge(
     { (local.owner) = "migrate" },
     { for name, topic in var.topics : "${name}-produce" => "produce" if length(topic.datasets) > 0 },
+    { for name in local.receiving : "${name}-receive" => "receive" },
     { for name in keys(var.topics) : "${name}-dispatch" => "dispatch" },
     { for name in keys(var.consumers) : "${name}-consume" => "consume" },
     { for name in keys(merge(var.topics, var.consumers)) : "${name}-maintain" => "maintain" },

@@ -33,3 +33,10 @@ output "cloud_run_account" {
     google_pubsub_topic_iam_member.serve,
   ]
 }
+
+output "cloud_run_webhooks" {
+  description = "The input webhooks of the module cloud-run. Null unless cloud_run is true and a topic has receive = true."
+  value       = one([for name in local.public : { account = local.emails[name], topics = local.receiving }])
+
+  depends_on = [google_project_iam_member.database]
+}

@@ -40,6 +40,8 @@ variable "topics" {
     datasets = optional(set(string), [])
     # Gives its folder a nightly reconcile, which finds rows that came after the lookback.
     reconcile = optional(bool, false)
+    # Whether it receives webhooks (twinbox.receive.signature).
+    receive = optional(bool, false)
   }))
   default = {}
 
@@ -97,7 +99,7 @@ variable "kubernetes" {
 }
 
 variable "cloud_run" {
-  description = "Whether the module cloud-run runs the project. The account of migrate then gets the permissions of all processes."
+  description = "Whether the module cloud-run runs the project. The account of migrate then gets the permissions of all processes except receive."
   type        = bool
   default     = false
 }

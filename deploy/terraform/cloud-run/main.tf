@@ -1,4 +1,4 @@
-# A whole project as one Cloud Run service, and the registry for its image (docs/cloud-run.md).
+# A whole project as one private Cloud Run service, a public one if it receives webhooks, and the registry for their image (docs/cloud-run.md).
 
 locals {
   services = var.image_tag == null ? 0 : 1
@@ -6,17 +6,45 @@ locals {
   # The same version as in the pods.
   proxy_image = regex("image: (\\S+/cloud-sql-proxy:\\S+)", file("${path.module}/../../../k8s/workloads/workloads.yaml"))[0]
 
-  options = compact([
-    length(var.without) > 0 ? "--without=${join(",", var.without)}" : "",
-    var.connections == null ? "" : "--connections=${var.connections}",
-  ])
-
   lines = regexall("(?m)^[ \\t]*([\\w.-]+)=([^\\r\\n]*)", join("\n", [for name in var.variable_files : file(name)]))
   variables = merge(
     { LOGGING_STRUCTURED_FORMAT_CONSOLE = "logstash", LOGGING_STRUCTURED_JSON_RENAME_LEVEL = "severity" },
     { for line in local.lines : line[0] => line[1] },
-    { SPRING_DATASOURCE_USERNAME = trimsuffix(var.account, ".gserviceaccount.com") },
   )
+
+  webhook_secrets = { for name, secret in var.secrets : name => secret if can(regex("TWINBOX_RECEIVE_(OLD_)?SECRET$", name)) }
+
+  private = {
+    name        = "twinbox"
+    is_public   = false
+    port        = 8080
+    account     = var.account
+    without     = distinct(concat(var.without, var.webhooks == null ? [] : ["receive"]))
+    connections = var.connections
+    variables   = local.variables
+    secrets     = { for name, secret in var.secrets : name => secret if !contains(keys(local.webhook_secrets), name) }
+  }
+
+  public = [
+    for webhooks in var.webhooks[*] : {
+      name      = "twinbox-receive"
+      is_public = true
+      # Cloud Run forwards requests only to this port, so nobody reaches Hawtio on 8080.
+      port    = 8081
+      account = webhooks.account
+      without = distinct(concat(["produce", "dispatch", "consume", "maintain", "reconcile"], var.without))
+      # The fewest that serve accepts, because the private service may use 90 of the instance's 100 during a rollout.
+      connections = 3 * length(webhooks.topics)
+      # Without the console's login, whose settings can refer to secrets that this service lacks.
+      variables = merge(
+        { for name, value in local.variables : name => value if !can(regex("(?i)^(spring.security|twinbox.operate)", name)) },
+        { TWINBOX_MIGRATIONS = "wait" },
+      )
+      secrets = local.webhook_secrets
+    } if !contains(var.without, "receive")
+  ]
+
+  service = concat([local.private], local.public)
 
   agents = {
     monitoring = { domain = "gcp-sa-monitoring-notification", role = "monitoring.notificationServiceAgent" }
@@ -66,7 +94,7 @@ resource "google_artifact_registry_repository" "images" {
 }
 
 resource "google_secret_manager_secret_iam_member" "serve" {
-  for_each = toset(values(var.secrets)[*].secret)
+  for_each = toset(values(local.private.secrets)[*].secret)
 
   project   = var.project
   secret_id = each.key
@@ -76,12 +104,25 @@ resource "google_secret_manager_secret_iam_member" "serve" {
   depends_on = [google_project_service.api]
 }
 
+resource "google_secret_manager_secret_iam_member" "receive" {
+  for_each = toset(flatten([for service in local.public : values(service.secrets)[*].secret]))
+
+  project   = var.project
+  secret_id = each.key
+  role      = "roles/secretmanager.secretAccessor"
+  member    = "serviceAccount:${var.webhooks.account}"
+
+  depends_on = [google_project_service.api]
+}
+
 resource "google_cloud_run_v2_service" "this" {
-  count = local.services
+  count = local.services * length(local.service)
 
   project  = var.project
   location = var.region
-  name     = "twinbox"
+  name     = local.service[count.index].name
+  # Unlike a role for allUsers, this also works in an organisation that restricts sharing to its domain.
+  invoker_iam_disabled = local.service[count.index].is_public ? true : null
   # It holds no data, and Terraform must replace a service whose first start has failed.
   deletion_protection = false
 
@@ -91,16 +132,20 @@ resource "google_cloud_run_v2_service" "this" {
   }
 
   template {
-    service_account       = var.account
+    service_account       = local.service[count.index].account
     execution_environment = "EXECUTION_ENVIRONMENT_GEN2"
 
     containers {
       name       = "twinbox"
       image      = "${local.image}:${var.image_tag}"
-      args       = concat(["serve", "/etc/twinbox/project"], local.options)
       depends_on = ["cloud-sql-proxy"]
+      args = compact([
+        "serve", "/etc/twinbox/project",
+        length(local.service[count.index].without) > 0 ? "--without=${join(",", local.service[count.index].without)}" : "",
+        local.service[count.index].connections == null ? "" : "--connections=${local.service[count.index].connections}",
+      ])
 
-      ports { container_port = 8080 }
+      ports { container_port = local.service[count.index].port }
 
       resources {
         limits            = { cpu = "1", memory = var.memory }
@@ -109,7 +154,10 @@ resource "google_cloud_run_v2_service" "this" {
       }
 
       dynamic "env" {
-        for_each = local.variables
+        for_each = merge(
+          local.service[count.index].variables,
+          { SPRING_DATASOURCE_USERNAME = trimsuffix(local.service[count.index].account, ".gserviceaccount.com") },
+        )
         content {
           name  = env.key
           value = env.value
@@ -117,7 +165,7 @@ resource "google_cloud_run_v2_service" "this" {
       }
 
       dynamic "env" {
-        for_each = var.secrets
+        for_each = local.service[count.index].secrets
         content {
           name = env.key
           value_source {
@@ -134,13 +182,19 @@ resource "google_cloud_run_v2_service" "this" {
         period_seconds    = 5
         timeout_seconds   = 4
         failure_threshold = 48
-        http_get { path = "/actuator/health/readiness" }
+        http_get {
+          path = "/actuator/health/readiness"
+          port = local.service[count.index].is_public ? 8080 : null
+        }
       }
 
       liveness_probe {
         timeout_seconds   = 5
         failure_threshold = 6
-        http_get { path = "/actuator/health/liveness" }
+        http_get {
+          path = "/actuator/health/liveness"
+          port = local.service[count.index].is_public ? 8080 : null
+        }
       }
     }
 
@@ -170,7 +224,7 @@ resource "google_cloud_run_v2_service" "this" {
     }
   }
 
-  depends_on = [google_secret_manager_secret_iam_member.serve]
+  depends_on = [google_secret_manager_secret_iam_member.serve, google_secret_manager_secret_iam_member.receive]
 
   lifecycle {
     precondition {
@@ -181,10 +235,19 @@ resource "google_cloud_run_v2_service" "this" {
       condition     = length(var.alert_emails) > 0
       error_message = "Nobody would learn that the service needs a person. Add an address to alert_emails."
     }
+    precondition {
+      condition     = length(local.public) == 0 || length(local.webhook_secrets) > 0
+      error_message = "A topic receives webhooks, but has no secret. Add it to secrets with its folder's prefix, as in PAYMENTS_TWINBOX_RECEIVE_SECRET."
+    }
   }
 }
 
 output "image" {
   description = "Where to push the project's image, without a tag."
   value       = local.image
+}
+
+output "webhooks_url" {
+  description = "Where senders post their webhooks, followed by the topic's name. Null without the public service."
+  value       = one([for index, service in google_cloud_run_v2_service.this : "${service.uri}/webhooks/" if local.service[index].is_public])
 }

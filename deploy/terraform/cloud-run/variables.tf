@@ -14,6 +14,12 @@ variable "account" {
   nullable    = false
 }
 
+variable "webhooks" {
+  description = "The main module's output cloud_run_webhooks. Unless it is null, a second, public service runs receive."
+  type        = object({ account = string, topics = list(string) })
+  default     = null
+}
+
 variable "image_tag" {
   description = "The tag of the project's image. While it is null, there is no service."
   type        = string
@@ -30,17 +36,17 @@ variable "variable_files" {
 }
 
 variable "secrets" {
-  description = "Environment variables from Secret Manager. Create the secrets yourself, so that Terraform's state has none."
+  description = "Environment variables from Secret Manager. Create the secrets yourself, so that Terraform's state has none. The public service gets those that end with TWINBOX_RECEIVE_SECRET or TWINBOX_RECEIVE_OLD_SECRET, and no others."
   type        = map(object({ secret = string, version = string }))
 }
 
 variable "without" {
-  description = "The route sets and folders to leave out, as for twinbox serve --without."
+  description = "The route sets and folders to leave out, as for twinbox serve --without. If pods receive all webhooks, list receive, which removes the public service."
   type        = list(string)
 }
 
 variable "connections" {
-  description = "The most database connections that one instance opens, as for twinbox serve --connections. A rollout needs twice as many."
+  description = "The most database connections that one instance of the private service opens, as for twinbox serve --connections. A rollout needs twice as many."
   type        = number
   default     = null
 }

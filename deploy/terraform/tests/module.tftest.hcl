@@ -246,3 +246,48 @@ run "without_kubernetes_one_account_does_everything" {
     error_message = "The service cannot publish or subscribe."
   }
 }
+
+run "a_topic_that_receives_webhooks_gets_an_account_for_the_database_only" {
+  command = plan
+
+  variables {
+    topics = { invoices = {}, payments = { receive = true } }
+  }
+
+  assert {
+    condition     = regexall("twinbox_receive TO .*", output.grants) == tolist(["twinbox_receive TO \"payments-receive@my-project.iam\";"])
+    error_message = "Other grants."
+  }
+  assert {
+    condition     = endswith(google_service_account_iam_member.pods["payments-receive"].member, "[twinbox/payments-receive]") && output.cloud_run_webhooks == null
+    error_message = "The account is not for the pods."
+  }
+  assert {
+    condition = [
+      for right in concat(
+        values(google_project_iam_member.database), values(google_project_iam_member.bigquery),
+        values(google_pubsub_topic_iam_member.dispatch), values(google_pubsub_subscription_iam_member.consume),
+      ) : right.role if strcontains(right.member, "-receive@")
+    ] == ["roles/cloudsql.client", "roles/cloudsql.instanceUser"]
+    error_message = "Other permissions."
+  }
+}
+
+run "on_cloud_run_one_more_account_receives_the_webhooks_of_all_topics" {
+  command = plan
+
+  variables {
+    kubernetes = false
+    cloud_run  = true
+    topics     = { invoices = {}, mails = { receive = true }, payments = { receive = true } }
+  }
+
+  assert {
+    condition     = join(" ", keys(google_sql_user.process)) == "invoices-migrate invoices-receive"
+    error_message = "Other users."
+  }
+  assert {
+    condition     = output.cloud_run_webhooks == { account = "invoices-receive@my-project.iam.gserviceaccount.com", topics = ["mails", "payments"] }
+    error_message = "Another input for the module cloud-run."
+  }
+}

@@ -95,3 +95,80 @@ run "a_larger_project_can_have_more_connections" {
     error_message = "The service does not get the number."
   }
 }
+
+run "a_public_service_receives_webhooks_and_has_only_their_secrets" {
+  variables {
+    webhooks       = { account = "orders-receive@my-project.iam.gserviceaccount.com", topics = ["payments"] }
+    variable_files = ["tests/environment.properties", "tests/login.properties"]
+    without        = ["topics/stock"]
+    secrets = {
+      MAIL_PROVIDER_KEY                   = { secret = "mail", version = 2 }
+      PAYMENTS_TWINBOX_RECEIVE_OLD_SECRET = { secret = "payments", version = 1 }
+      PAYMENTS_TWINBOX_RECEIVE_SECRET     = { secret = "payments", version = 2 }
+    }
+  }
+
+  assert {
+    condition = [
+      for service in google_cloud_run_v2_service.this : join(" ", concat(
+        [service.invoker_iam_disabled == true ? "public" : "private", split("@", service.template[0].service_account)[0]],
+        service.template[0].containers[0].ports[*].container_port,
+        slice(service.template[0].containers[0].args, 2, length(service.template[0].containers[0].args)),
+      ))
+      ] == [
+      "private orders-migrate 8080 --without=topics/stock,receive",
+      "public orders-receive 8081 --without=produce,dispatch,consume,maintain,reconcile,topics/stock --connections=3",
+    ]
+    error_message = "Other services."
+  }
+  assert {
+    condition = {
+      for env in google_cloud_run_v2_service.this[1].template[0].containers[0].env :
+      env.name => try(env.value_source[0].secret_key_ref[0].secret, env.value) if !can(regex("LOGGING|CLOUD|URL", env.name))
+      } == {
+      PAYMENTS_TWINBOX_RECEIVE_OLD_SECRET = "payments"
+      PAYMENTS_TWINBOX_RECEIVE_SECRET     = "payments"
+      SPRING_DATASOURCE_USERNAME          = "orders-receive@my-project.iam"
+      TWINBOX_MIGRATIONS                  = "wait"
+    }
+    error_message = "Other variables."
+  }
+  assert {
+    condition = [
+      for right in concat(values(google_secret_manager_secret_iam_member.serve), values(google_secret_manager_secret_iam_member.receive)) :
+      "${right.secret_id} ${split("@", right.member)[0]}"
+    ] == ["mail serviceAccount:orders-migrate", "payments serviceAccount:orders-receive"]
+    error_message = "A service can read the other's secrets."
+  }
+  assert {
+    condition = alltrue([
+      for container in [google_cloud_run_v2_service.this[1].template[0].containers[0]] :
+      container.startup_probe[0].http_get[0].port == 8080 && container.liveness_probe[0].http_get[0].port == 8080
+    ])
+    error_message = "The probes go to the port for webhooks, which does not serve them."
+  }
+  assert {
+    condition     = output.webhooks_url == "${google_cloud_run_v2_service.this[1].uri}/webhooks/"
+    error_message = "Another URL."
+  }
+}
+
+run "the_public_service_is_refused_without_a_secret" {
+  command = plan
+  variables {
+    webhooks = { account = "orders-receive@my-project.iam.gserviceaccount.com", topics = ["payments"] }
+  }
+  expect_failures = [google_cloud_run_v2_service.this]
+}
+
+run "there_is_no_public_service_if_pods_receive_the_webhooks" {
+  variables {
+    webhooks = { account = "orders-receive@my-project.iam.gserviceaccount.com", topics = ["payments"] }
+    without  = ["receive"]
+  }
+
+  assert {
+    condition     = google_cloud_run_v2_service.this[*].name == ["twinbox"] && output.webhooks_url == null
+    error_message = "A public service."
+  }
+}

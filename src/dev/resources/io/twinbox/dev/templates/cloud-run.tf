@@ -4,6 +4,7 @@ module "twinbox_cloud_run" {
   project        = var.project
   region         = var.region
   account        = module.twinbox.cloud_run_account
+  webhooks       = module.twinbox.cloud_run_webhooks
   variable_files = ["./environment.properties", "./settings.properties"]
 
   # Set the tag after the first apply, when you have pushed an image and run twinbox grant.
@@ -15,4 +16,8 @@ module "twinbox_cloud_run" {
 
 output "image" {
   value = module.twinbox_cloud_run.image
+}
+
+output "webhooks_url" {
+  value = module.twinbox_cloud_run.webhooks_url
 }
