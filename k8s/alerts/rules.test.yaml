@@ -20,6 +20,8 @@ tests:
       # Seconds since 1970, which is when this test starts.
       - series: twinbox_produce_last_success_timestamp_seconds{topic="invoices", source="billing"}
         values: 0x100
+      - series: twinbox_webhooks_needs_repair{topic="payments"}
+        values: 0x10 1x90
       - series: twinbox_outbox_events{topic="invoices", state="dead"}
         values: 0x10 1x90
       - series: twinbox_inbox_dead_letters{topic="invoices", consumer="ledger"}
@@ -78,6 +80,7 @@ tests:
           - {labels: '{alertname="TwinboxPubSubDown"}', value: 1}
           - {labels: '{alertname="TwinboxCallsFailing"}', value: 1}
           - {labels: '{alertname="TwinboxProduceDelayed"}', value: 1}
+          - {labels: '{alertname="TwinboxWebhooksRefused"}', value: 1}
           - {labels: '{alertname="TwinboxPaused"}', value: 1}
           - {labels: '{alertname="TwinboxDatabaseHeld"}', value: 1}
           - {labels: '{alertname="TwinboxClockSetBack"}', value: 1}

@@ -85,6 +85,14 @@ spec:
           annotations:
             summary: 'The BigQuery query of source {{ $labels.source }} is failing, or its run is overdue'
             runbook: docs/runbook.md#twinboxproducedelayed
+        # A sender retries only for a limited time.
+        - alert: TwinboxWebhooksRefused
+          expr: max by (topic) (twinbox_webhooks_needs_repair) > 0
+          labels:
+            severity: critical
+          annotations:
+            summary: 'Topic {{ $labels.topic }} has refused a signed webhook, or all webhooks for an hour'
+            runbook: docs/runbook.md#twinboxwebhooksrefused
         # Pub/Sub drops a message after its subscription's retention, which may be as short as a day.
         - alert: TwinboxPaused
           expr: max by (part, name) (twinbox_pause_age_seconds) > 4 * 3600
