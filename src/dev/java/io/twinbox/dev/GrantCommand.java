@@ -70,6 +70,9 @@ final class GrantCommand implements Callable<Integer> {
       DeploymentCheck.accounts(folder)
           .forEach((process, account) -> processes.put(environment.user(account), process));
     }
+    if (environment.hasCloudRun() && folders.stream().anyMatch(DeploymentCheck::receives)) {
+      processes.put(environment.user(environment.migrateWith() + "-receive"), "receive");
+    }
     String service =
         environment.hasCloudRun() && !onlyTables
             ? environment.user(environment.migrateWith() + "-migrate")

@@ -120,6 +120,32 @@ class GrantTest {
     assertThat(as(user("sales-dispatch")).queryForList("TABLE pubsub_outbox")).hasSize(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"cloud-run, cards, cards-receive", "kubernetes, debits, payments-receive"})
+  void theUserThatReceivesWebhooksGetsOnlyThatRole(String platform, String topic, String account)
+      throws IOException {
+    project = project.resolve(topic);
+    run(0, "init DIR --no-deploy --topic=" + topic);
+    Files.createDirectory(project.resolve("topics/payments"));
+    write("topics/payments/topic.properties", ReceiveDeploymentTest.PAYMENTS);
+    run(0, "init DIR --google-project=shop-1 --" + platform);
+    createUsers(topic, "migrate", "receive");
+    if (platform.equals("kubernetes")) {
+      createUsers(topic, "dispatch", "maintain");
+      createUsers(topic + "-ledger", "consume", "maintain");
+      createUsers("payments", "receive", "dispatch", "maintain");
+    }
+
+    run(0, CREATE);
+
+    assertThat(
+            server.queryForList(
+                "SELECT pg_get_userbyid(roleid) FROM pg_auth_members WHERE pg_get_userbyid(member) = ?",
+                String.class,
+                user(account)))
+        .containsExactly("twinbox_receive");
+  }
+
   @Test
   void twinboxsTablesAreCreatedBeforeTheTeamsAndBelongToTheUserForMigrations() throws IOException {
     write("topics/business-tables.sql", REMIND);

@@ -73,7 +73,8 @@ public record Deployment(Templates templates) {
     PropertyResolver settings = TopicSettings.read(dir, Map.of());
     String topic = settings.getProperty("topic.name");
     if (templates.consumer() == null) {
-      addTopicEntry(topic.equals(templates.topic()) ? "" : "      topic    = \"" + topic + "\"\n");
+      String name = topic.equals(templates.topic()) ? "" : "      topic    = \"" + topic + "\"\n";
+      addTopicEntry(name + (DeploymentCheck.receives(dir) ? "      receive  = true\n" : ""));
     }
     if (Folders.hasHandler(dir)) {
       addConsumerEntry(topic, settings.getProperty("subscription.name"));
@@ -91,6 +92,7 @@ public record Deployment(Templates templates) {
     String more =
         (templates.fill("%NAME%").equals(migrateWith) ? "$1migrate\n" : "")
             + (Folders.hasQuery(dir) ? "$1produce\n" : "")
+            + (DeploymentCheck.receives(dir) ? "$1receive\n" : "")
             + (isTopic && Folders.hasHandler(dir) ? "$1consume\n" : "");
     edit(overlay, "(.*/processes/)maintain\\R", more + "$0", "list the folder's processes");
     if (Folders.hasQuery(dir) || !Folders.totals(dir).isEmpty()) {

@@ -71,7 +71,7 @@ public final class DeploymentCheck {
     Matcher prefix = PREFIX.matcher(check.overlay);
     Map<String, String> accounts = new HashMap<>();
     if (prefix.find()) {
-      Stream.of("migrate", "produce", "dispatch", "consume", "maintain")
+      Stream.of("migrate", "produce", "receive", "dispatch", "consume", "maintain")
           .filter(check::runs)
           .forEach(process -> accounts.put(process, prefix.group(1) + "-" + process));
       if (check.reconciles()) {
@@ -81,19 +81,26 @@ public final class DeploymentCheck {
     return accounts;
   }
 
+  public static boolean receives(Path folder) {
+    return Project.in(List.of(folder)).folder(folder).receives();
+  }
+
   private void checkOverlay(Consumer<Finding> warnings) {
-    Map.of("handle.camel.yaml", "consume", "query.sql", "produce")
-        .forEach((file, process) -> {
-          if (Files.exists(folder.resolve(file))
+    Map.of("handle.camel.yaml", "consume", "query.sql", "produce", "receive", "receive")
+        .forEach((work, process) -> {
+          if (needs(process)
               && !TopicFile.read(folder.resolve(OVERLAY)).contains("processes/" + process)) {
             mistakes.add(
                 finding(
                     folder.resolve(OVERLAY),
-                    "No process here runs " + file,
+                    "No process here runs " + work,
                     "Add processes/%s to resources. If it runs elsewhere, add that line as a comment."
                         .formatted(process)));
           }
         });
+    if (runs("receive") && !needs("receive")) {
+      mistakes.add(receivesNothing(folder.resolve(OVERLAY), "processes/receive"));
+    }
     if (reconciles()) {
       checkReconcile(warnings);
     } else if (!Folders.totals(folder).isEmpty()
@@ -166,6 +173,8 @@ public final class DeploymentCheck {
     boolean hasDatasets = entry != null && hasItems(entry, "reconcile_datasets");
     boolean hasAccount = hasDatasets || (entry != null && entry.text("reconcile").equals("true"));
     boolean readsBigQuery = !TotalsFiles.in(folder).stream().allMatch(TotalsFiles::isInPostgres);
+    boolean mayReceive = entry != null && entry.text("receive").equals("true");
+    Path service = environment.dir().resolve(Environment.CLOUD_RUN);
     String missing = null;
     if (entry == null) {
       missing = "a topic or consumer with the key " + name;
@@ -176,10 +185,18 @@ public final class DeploymentCheck {
         && !name.equals(subscription)
         && !entry.text("subscription").contains('"' + subscription + '"')) {
       missing = "subscription = \"%s\" for %s".formatted(subscription, name);
+    } else if (runs("receive") && !mayReceive) {
+      missing = "receive = true for " + name;
     } else if (reconciles() && !readsBigQuery && !hasAccount && !isServed) {
       missing = "reconcile = true for " + name;
     } else if (reconciles() && readsBigQuery && !hasDatasets) {
       missing = "reconcile_datasets for %s, the datasets that its totals read".formatted(name);
+    }
+    if (mayReceive && !needs("receive")) {
+      warnings.accept(receivesNothing(file, "receive = true"));
+    } else if (isServed && needs("receive") && Terraform.read(service).get("webhooks").isEmpty()) {
+      String input = "webhooks = module.twinbox.cloud_run_webhooks";
+      warnings.accept(finding(service, "This file seems to lack " + input, "Add that."));
     }
     if (hasAccount && !reconciles() && !environment.hasCloudRun()) {
       warnings.accept(
@@ -196,6 +213,11 @@ public final class DeploymentCheck {
     if (runs("consume") && entry != null) {
       checkRetention(environment, entry);
     }
+  }
+
+  private Finding receivesNothing(Path file, String line) {
+    String problem = "This file has %s, but %s receives no webhooks".formatted(line, folder);
+    return finding(file, problem, "Remove that, or set twinbox.receive.signature.");
   }
 
   private static boolean hasItems(Terraform entry, String list) {
@@ -252,10 +274,15 @@ public final class DeploymentCheck {
   }
 
   private boolean runs(String process) {
-    if (isServed) {
-      return process.equals("produce") ? Folders.hasQuery(folder) : Folders.hasHandler(folder);
-    }
-    return overlay.contains("k8s/processes/" + process);
+    return isServed ? needs(process) : overlay.contains("k8s/processes/" + process);
+  }
+
+  private boolean needs(String process) {
+    return switch (process) {
+      case "produce" -> Folders.hasQuery(folder);
+      case "receive" -> project.folder(folder).receives();
+      default -> Folders.hasHandler(folder);
+    };
   }
 
   private boolean reconciles() {
