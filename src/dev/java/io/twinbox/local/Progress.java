@@ -51,11 +51,12 @@ final class Progress {
     // Count the rows before and after checking Pub/Sub, so as not to miss an event in transit.
     Counts before = counts();
     boolean acknowledged = consumers.stream().allMatch(folder -> backends.backlog(folder) == 0);
+    boolean delivered = backends.provider.webhooks.isIdle();
     Counts counts = counts();
     if (!counts.columns.equals(printed)) {
       print(counts.columns);
     }
-    if (!acknowledged || counts.unfinished > 0 || !counts.equals(before)) {
+    if (!acknowledged || !delivered || counts.unfinished > 0 || !counts.equals(before)) {
       return false;
     }
     List<String> now = new ArrayList<>(sql(PROBLEMS).query(String.class).list());

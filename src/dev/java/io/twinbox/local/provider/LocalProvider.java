@@ -60,6 +60,7 @@ public final class LocalProvider implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ExecutorService threads = Executors.newFixedThreadPool(8);
+  public final LocalWebhooks webhooks = new LocalWebhooks(threads);
   private final Map<String, Answer> answers = new ConcurrentHashMap<>();
   private final Map<String, String> bodies = new ConcurrentHashMap<>();
   private final Queue<BigDecimal> charges = new ConcurrentLinkedQueue<>();
@@ -167,7 +168,8 @@ public final class LocalProvider implements AutoCloseable {
           charges.add(amount);
           refunds.recordPayment(
               "pi_" + number, amount, LocalStripe.form(request).get("payment_method"));
-        });
+        },
+        webhooks);
   }
 
   private Answer charge(Request request) {
@@ -253,6 +255,9 @@ public final class LocalProvider implements AutoCloseable {
     List<String> parts = new ArrayList<>();
     if (!charges.isEmpty()) {
       parts.add("charges %s, refunds %s".formatted(total(charges()), total(refunds.amounts())));
+    }
+    if (!webhooks.chargebacks.isEmpty()) {
+      parts.add("chargebacks " + total(List.copyOf(webhooks.chargebacks)));
     }
     if (mails.count() > 0) {
       parts.add(String.format(Locale.ROOT, "mails %,d", mails.count()));

@@ -58,7 +58,8 @@ public final class LocalStripe {
         : error(400, "invalid_request_error", "parameter_invalid_integer");
   }
 
-  static Answer pay(Request request, int number, Consumer<BigDecimal> charge) {
+  static Answer pay(
+      Request request, int number, Consumer<BigDecimal> charge, LocalWebhooks webhooks) {
     Map<String, String> form = form(request);
     String intent =
         "{\"id\": \"pi_%d\", \"object\": \"payment_intent\", \"amount\": %s, \"status\": \"%s\"}";
@@ -71,10 +72,12 @@ public final class LocalStripe {
           """
               .formatted(intent.formatted(number, form.get("amount"), "requires_payment_method")));
     }
-    if (form.get("payment_method").contains("processing")) {
+    Runnable succeed = () -> charge.accept(new BigDecimal(form.get("amount")).movePointLeft(2));
+    if (webhooks.settlesLater(form, number, succeed)
+        || form.get("payment_method").contains("processing")) {
       return new Answer(200, intent.formatted(number, form.get("amount"), "processing"));
     }
-    charge.accept(new BigDecimal(form.get("amount")).movePointLeft(2));
+    succeed.run();
     return new Answer(200, intent.formatted(number, form.get("amount"), "succeeded"));
   }
 
