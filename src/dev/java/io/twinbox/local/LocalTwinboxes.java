@@ -1,5 +1,7 @@
 package io.twinbox.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.twinbox.config.StandIn;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
@@ -7,6 +9,7 @@ import io.twinbox.project.Folder;
 import io.twinbox.project.RouteSets;
 import io.twinbox.serve.Twinboxes;
 import java.io.PrintWriter;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,8 @@ final class LocalTwinboxes {
           Map.entry("twinbox.operate.show-payloads", "true"),
           Map.entry("management.endpoint.health.show-details", "always"),
           Map.entry("server.address", "127.0.0.1"),
+          Map.entry("twinbox.receive.address", "127.0.0.1"),
+          Map.entry("twinbox.receive.old-secret", ""),
           // Silence the libraries' packages and not the root logger. A handler's `log` steps must
           // stay visible, and they can use any logger name.
           Map.entry("logging.level.com", "ERROR"),
@@ -42,6 +47,8 @@ final class LocalTwinboxes {
           Map.entry(
               "logging.pattern.console", "%p %folder%m%n${logging.exception-conversion-word}"));
 
+  static final String WEBHOOK_PORT = "twinbox.receive.port";
+  static final String SECRET = "twinbox.receive.secret";
   private static final String MAX_ATTEMPTS = "twinbox.consume.max-attempts";
 
   private final PrintWriter out;
@@ -78,6 +85,7 @@ final class LocalTwinboxes {
     reportReplaced(folder, own, settings);
     settings.putAll(arguments);
     settings.putAll(backends.settings());
+    settings.put(SECRET, secret(folder, arguments));
     settings.put(StandIn.URL, backends.provider.url());
     String provider = arguments.getOrDefault("provider.url", "").replaceAll("^\\w+://|[:/].*", "");
     settings.merge(StandIn.ALLOWED_HOSTS, provider, (hosts, host) -> hosts + "," + host);
@@ -116,6 +124,13 @@ final class LocalTwinboxes {
       routes.remove("produce");
     }
     return routes;
+  }
+
+  /** Every scheme accepts the default. No two topics may share a secret, hence the prefix. */
+  static String secret(Folder folder, Map<String, String> arguments) {
+    String local = Base64.getEncoder().encodeToString(("local " + folder.topic()).getBytes(UTF_8));
+    return arguments.getOrDefault(
+        folder.topic() + "." + SECRET, arguments.getOrDefault(SECRET, "whsec_" + local));
   }
 
   static boolean isWanted(String routeSet, Map<String, String> arguments) {

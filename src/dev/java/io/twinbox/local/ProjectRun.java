@@ -1,5 +1,7 @@
 package io.twinbox.local;
 
+import static io.twinbox.local.LocalTwinboxes.WEBHOOK_PORT;
+
 import io.twinbox.check.Rules;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.config.StandIn;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 
 /** Runs a project's topics and consumers locally, and reloads or restarts them after edits. */
@@ -63,6 +66,7 @@ public final class ProjectRun implements AutoCloseable {
   private final PrintWriter out;
   private final RunRecord runRecord = RunRecord.create(RunRecord.folder());
   private final Map<Folder, List<String>> routes = new LinkedHashMap<>();
+  private final List<String> webhooks = new ArrayList<>();
   private int port;
   private List<Folder> folders;
   private Backends backends;
@@ -237,6 +241,11 @@ public final class ProjectRun implements AutoCloseable {
     port = backends.postgres == null ? 0 : backends.postgres.port();
     backends.prepare(folders, note -> out.println("note: " + note));
     rows = needsBigQuery ? new SampleRows(backends, folders, arguments, out) : null;
+    webhooks.clear();
+    folders.stream()
+        .filter(folder -> folder.receives() && LocalTwinboxes.isWanted("receive", arguments))
+        .forEach(folder ->
+            prepareWebhooks(folder, TopicSettings.with(project.settings(folder.dir()), local)));
     guide.fill(backends);
     recordRun(backends.url());
     if (needsBigQuery && backends.bigQuery.tables().isEmpty()) {
@@ -244,10 +253,28 @@ public final class ProjectRun implements AutoCloseable {
     }
   }
 
+  /** Chooses the port once, so that a sender's URL survives restarts. */
+  private void prepareWebhooks(Folder folder, Environment settings) {
+    if (arguments.getOrDefault(WEBHOOK_PORT, "0").equals("0")) {
+      boolean isUsual =
+          !arguments.containsKey(WEBHOOK_PORT) && runRecord.isFirst() && portIfFree(8081) != 0;
+      arguments.put(WEBHOOK_PORT, String.valueOf(isUsual ? 8081 : FreePort.next()));
+    }
+    String url =
+        "http://127.0.0.1:%s/webhooks/%s".formatted(arguments.get(WEBHOOK_PORT), folder.topic());
+    String local = LocalTwinboxes.secret(folder, Map.of());
+    // The variables for serve are printed, so they hold no secret of the user's.
+    String secret = hasOnlyStandIns ? local : LocalTwinboxes.secret(folder, arguments);
+    webhooks.add(url + (secret.equals(local) ? ", secret " + local : ", with your secret"));
+    if ("stripe".equals(settings.getProperty("twinbox.receive.signature"))) {
+      backends.provider.webhooks.sendTo(url, settings.resolvePlaceholders(secret), out::println);
+    }
+  }
+
   /** Exports nothing, or the shell could later divert the requests of a real service. */
   private void printVariables() {
     out.printf("%nIn another terminal, in the project's folder:%n%nenv \\%n");
-    ServeVariables.of(backends, folders)
+    ServeVariables.of(backends, folders, arguments.get(WEBHOOK_PORT))
         .forEach((name, value) -> out.printf("  %s=%s \\%n", name, Shell.quote(value)));
     out.printf(
         """
@@ -285,6 +312,7 @@ public final class ProjectRun implements AutoCloseable {
           "Provider    %s, a stand-in. --provider.url=... calls your own%n",
           backends.provider.url());
     }
+    webhooks.forEach(line -> out.println("Webhooks    " + line));
     progress = new Progress(backends, routes, out);
   }
 

@@ -34,7 +34,7 @@ final class ServeVariables {
     return Shell.program() + (isInTopics ? " serve topics" : " serve");
   }
 
-  static Map<String, String> of(Backends backends, List<Folder> folders) {
+  static Map<String, String> of(Backends backends, List<Folder> folders, String webhookPort) {
     Map<String, String> settings = backends.settings();
     // Even without a local BigQuery, no query may reach Google.
     settings.putIfAbsent("bigquery.emulator.host", "127.0.0.1:1");
@@ -55,6 +55,13 @@ final class ServeVariables {
         settings.put(folder.prefix() + OwnVariables.PROVIDER, backends.provider.url());
         settings.put(folder.prefix() + "provider.key", "local");
         settings.put(folder.prefix() + "provider.password", "local");
+      }
+      if (folder.receives() && webhookPort != null) {
+        settings.put(LocalTwinboxes.WEBHOOK_PORT, webhookPort);
+        settings.put("twinbox.receive.address", "127.0.0.1");
+        settings.put(
+            folder.prefix() + LocalTwinboxes.SECRET, LocalTwinboxes.secret(folder, Map.of()));
+        settings.put(folder.prefix() + "twinbox.receive.old-secret", "");
       }
     }
     Map<String, String> variables = new TreeMap<>();
