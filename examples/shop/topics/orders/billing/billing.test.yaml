@@ -54,6 +54,36 @@
   request: []
   error: Validation failed
 
+- name: A debit whose webhook came before its response was stored is paid, and can be refunded
+  before:
+    ledger:
+      - {object_id: pi_1, type: payment_intent.succeeded, payment_id: pi_1, minor_units: 1000, currency: eur}
+  events:
+    - attributes: {type: order.placed}
+      ordering_key: O-1
+      payload: {order_id: O-1, customer_id: cus_1, payment_method: pm_1, total: "10.00"}
+      response: {id: pi_1, status: processing}
+    - attributes: {type: refund.requested}
+      ordering_key: O-1
+      payload: {order_id: O-1, amount: "10.00"}
+      response: {id: re_1, status: succeeded}
+  expect:
+    payment_outcome:
+      - {order_id: O-1, status: succeeded}
+    refund:
+      - {order_id: O-1, amount: 10}
+
+- name: A payment with a chargeback is not refunded
+  before:
+    payment:
+      - {order_id: O-1, total: 10, payment_id: pi_1, status: succeeded}
+    ledger:
+      - {object_id: du_1, type: charge.dispute.funds_withdrawn, payment_id: pi_1, minor_units: 1000, currency: eur}
+  events:
+    - {attributes: {type: refund.requested}, payload: {order_id: O-1, amount: "10.00"}}
+  request: []
+  error: Validation failed
+
 - name: A cancellation makes no request
   events:
     - {attributes: {type: order.cancelled}, payload: {order_id: O-1}}

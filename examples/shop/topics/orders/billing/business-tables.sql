@@ -1,10 +1,3 @@
-CREATE TABLE payment (
-  order_id   text PRIMARY KEY,
-  total      numeric(12, 2) NOT NULL,
-  payment_id text NOT NULL,
-  status     text NOT NULL
-);
-
 CREATE TABLE refund (
   order_id  text NOT NULL REFERENCES payment,
   amount    numeric(12, 2) NOT NULL,

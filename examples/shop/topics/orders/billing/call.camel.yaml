@@ -29,7 +29,7 @@
                       uri: sql:file:{{twinbox.topic-dir}}/find-payment.sql?outputType=SelectOne
                       variableReceive: payment_id
                   - validate:
-                      description: An order that was never paid, or whose payment was still processing, needs a person
+                      description: An order that is not paid yet, or that has a chargeback, needs a person
                       simple: ${variable.payment_id} != null
                   - setBody:
                       simple: >-

@@ -48,6 +48,7 @@ public final class ShopBenchmark extends TwinboxTest {
   private void startShop() throws IOException {
     freshServices();
     List.of("orders", "stock").forEach(topic -> pubSub.createTopic(PROJECT, topic));
+    jdbc.execute(Files.readString(TOPICS.resolve("business-tables.sql")));
     for (String folder : List.of("orders/billing", "orders/warehouse", "stock/purchasing")) {
       jdbc.execute(Files.readString(TOPICS.resolve(folder).resolve("business-tables.sql")));
       pubSub.createSubscription(

@@ -23,10 +23,17 @@ import org.springframework.mock.env.MockEnvironment;
 class ShopTest {
 
   private static final Path SHOP = Path.of("examples/shop");
+  private static final String DEBITS =
+      """
+      SELECT concat_ws(' ', order_id, outcome.status, charged_back)
+      FROM payment JOIN payment_outcome AS outcome USING (order_id)
+      WHERE payment.status = 'processing'
+      ORDER BY order_id
+      """;
 
   @Test
   @Tag("slow")
-  void theExampleShopsStockChargesAndRefundsMatchItsOrders() throws IOException {
+  void theExampleShopsStockChargesRefundsAndChargebacksMatchItsOrders() throws IOException {
     StringWriter out = new StringWriter();
     Map<String, String> settings =
         Map.of(
@@ -37,7 +44,9 @@ class ShopTest {
             "camel.main.jmx-enabled",
             "false",
             "twinbox.routes",
-            "dispatch,consume",
+            "receive,dispatch,consume",
+            "twinbox.receive.port",
+            "0",
             "twinbox.consume.max-attempts",
             "1");
     try (ProjectRun run =
@@ -55,16 +64,18 @@ class ShopTest {
       Patience.whileAProcessStarts().pollInterval(Duration.ofMillis(300)).until(run::update);
 
       assertThat(jdbc.queryForList(Files.readString(SHOP.resolve("compare.sql"))))
-          .hasSize(8)
+          .hasSize(9)
           .allSatisfy(
               row -> assertThat(row.get("consumer")).isNotNull().isEqualTo(row.get("shop")));
       assertThat(out.toString())
           .contains(
-              "At the provider: charges %,.2f (192), refunds %,.2f (45)."
-                  .formatted(26_881.60, 3_176.23),
+              "At the provider: charges %,.2f (191), refunds %,.2f (45), chargebacks %,.2f (1)."
+                  .formatted(26_799.33, 3_176.23, 64.20),
               "Dead letters of billing: 1.",
               "Dead letters of warehouse: 1.",
               "Events for the topic 'ordres', which no folder of this run has: 1");
+      assertThat(jdbc.queryForList(DEBITS, String.class))
+          .containsExactly("O-2 succeeded 0.00", "O-4 failed 0.00", "O-6 succeeded 64.20");
       assertThat(run.backends().provider.requests())
           .allSatisfy(request ->
               assertThat(LocalStripe.form(request))
@@ -99,21 +110,21 @@ class ShopTest {
     String statuses =
         """
         SELECT concat_ws(' ', payment.status, refund.status)
-        FROM payment LEFT JOIN refund USING (order_id)
+        FROM payment_outcome AS payment LEFT JOIN refund USING (order_id)
         WHERE order_id LIKE 'pm%'
         """;
     await()
         .atMost(Patience.LIMIT)
         .untilAsserted(() ->
             assertThat(jdbc.queryForList(statuses, String.class))
-                .containsExactlyInAnyOrder("processing", "succeeded pending", "succeeded failed"));
+                .containsExactlyInAnyOrder("succeeded", "succeeded pending", "succeeded failed"));
 
     assertThat(jdbc.queryForList(Files.readString(SHOP.resolve("compare.sql"))).subList(0, 2))
         .extracting(row -> row.get("consumer").toString())
-        .containsExactly("26901.60", "3176.23");
+        .containsExactly("26829.33", "3176.23");
     assertThat(run.backends().provider.summary())
         .contains(
-            "At the provider: charges %,.2f (194), refunds %,.2f (45)."
-                .formatted(26_901.60, 3_176.23));
+            "At the provider: charges %,.2f (194), refunds %,.2f (45), chargebacks %,.2f (1)."
+                .formatted(26_829.33, 3_176.23, 64.20));
   }
 }
