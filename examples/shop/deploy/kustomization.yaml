@@ -5,6 +5,8 @@ resources:
   - ../topics/orders
   - ../topics/orders/billing
   - ../topics/orders/warehouse
+  - ../topics/payments
+  - ../topics/payments/ledger
   - ../topics/stock
   - ../topics/stock/purchasing
 transformers:

@@ -14,13 +14,15 @@ module "twinbox" {
   migrate_with = "orders"
 
   topics = {
-    orders = {}
-    stock  = {}
+    orders   = {}
+    payments = { receive = true }
+    stock    = {}
   }
 
   consumers = {
     orders-billing   = { topic = "orders", reconcile = true }
     orders-warehouse = { topic = "orders" }
+    payments-ledger  = { topic = "payments" }
     stock-purchasing = { topic = "stock" }
   }
 }

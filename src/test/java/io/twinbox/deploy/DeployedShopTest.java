@@ -8,6 +8,7 @@ import com.google.pubsub.v1.Subscription;
 import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
 import io.twinbox.dev.TwinboxDev;
+import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.pubsub.TestPubSub;
@@ -36,10 +37,12 @@ import org.springframework.mock.env.MockEnvironment;
 class DeployedShopTest {
 
   private static final Path SHOP = Path.of("examples/shop");
+  private static final String SECRET = "whsec_test";
 
   private final LocalPostgres postgres = LocalPostgres.start();
   private final TestPubSub pubSub = TestPubSub.start();
   private final LocalProvider provider = new LocalProvider(0);
+  private final String webhookPort = String.valueOf(FreePort.next());
   private final Map<String, TwinboxProcess> processes = new LinkedHashMap<>();
 
   @TempDir private Path folder;
@@ -55,6 +58,8 @@ class DeployedShopTest {
   @Test
   void theDeployedExampleShopProcessesAllItsOrders() throws IOException {
     JdbcTemplate admin = deploy(ShopCopy.in(folder));
+    provider.webhooks.sendTo(
+        "http://127.0.0.1:" + webhookPort + "/webhooks/payments", SECRET, System.out::println);
     admin.execute(Files.readString(SHOP.resolve("place-orders.sql")));
 
     String compare = Files.readString(SHOP.resolve("compare.sql"));
@@ -62,9 +67,9 @@ class DeployedShopTest {
         .atMost(Duration.ofMinutes(3))
         .untilAsserted(() ->
             assertThat(admin.queryForList(compare))
-                .hasSize(8)
+                .hasSize(9)
                 .allSatisfy(row -> assertThat(row.get("consumer")).isEqualTo(row.get("shop"))));
-    assertThat(provider.charges()).hasSize(192);
+    assertThat(provider.charges()).hasSize(191);
     assertThat(processes.values())
         .allSatisfy(process -> assertThat(process.output()).doesNotContain("denied", "ERROR"));
   }
@@ -151,6 +156,7 @@ class DeployedShopTest {
             .with("SPRING_DATASOURCE_URL", postgres.url("twinbox"))
             .with("PUBSUB_EMULATOR_HOST", pubSub.endpoint())
             .with("ORDERS_BILLING_PROVIDER_URL", provider.url(), "PROVIDER_KEY", "sk_test")
+            .with("TWINBOX_RECEIVE_PORT", webhookPort, "TWINBOX_RECEIVE_SECRET", SECRET)
             .with("SPRING_SECURITY_USER_PASSWORD", "secret", "SERVER_ADDRESS", "127.0.0.1")
             .start();
     processes.put(workload, process);

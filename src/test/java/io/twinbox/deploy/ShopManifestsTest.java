@@ -34,10 +34,13 @@ class ShopManifestsTest {
         .isEqualTo(
             """
             orders-billing-consume orders-billing-maintain orders-dispatch orders-maintain \
-            orders-warehouse-consume orders-warehouse-maintain stock-dispatch stock-maintain \
+            orders-warehouse-consume orders-warehouse-maintain payments-dispatch \
+            payments-ledger-consume payments-ledger-maintain payments-maintain payments-receive \
+            stock-dispatch stock-maintain \
             stock-purchasing-consume stock-purchasing-maintain orders-billing-reconcile orders-migrate\
             """);
-    assertThat(shop.ofKind("Deployment|PodMonitoring").map(m -> m.at("/spec/selector")))
+    assertThat(shop.ofKind("Deployment|PodMonitoring"))
+        .extracting(m -> m.get("kind") + " " + m.at("/spec/selector"))
         .doesNotHaveDuplicates();
     JsonNode billing = shop.pods().get("orders-billing-consume");
     assertThat(shop.files(billing)).containsKey("call.camel.yaml").doesNotContainKey("reserve.sql");
@@ -80,18 +83,19 @@ class ShopManifestsTest {
         .containsExactly(
             "Deployment orders-billing-consume",
             "Deployment orders-warehouse-consume",
+            "Deployment payments-ledger-consume",
             "Deployment stock-purchasing-consume",
             "ScaledObject orders-warehouse-consume");
   }
 
   @Test
-  void stoppingConsumersAndPublishersLeavesOnlyMaintenanceAndReconcileWorkloadsRunning(
+  void stoppingConsumersAndPublishersLeavesOnlyReceiveMaintenanceAndReconcileWorkloadsRunning(
       @TempDir Path folder) throws IOException {
     assertThat(stoppedBy(folder, "consume", "dispatch"))
         .containsExactlyInAnyOrderElementsOf(
             shop.ofKind("Deployment|ScaledObject|CronJob")
                 .map(ShopManifestsTest::kindAndName)
-                .filter(name -> !name.matches(".*-(maintain|reconcile)"))
+                .filter(name -> !name.matches(".*-(receive|maintain|reconcile)"))
                 .toList());
   }
 
