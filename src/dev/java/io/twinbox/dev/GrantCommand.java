@@ -70,13 +70,13 @@ final class GrantCommand implements Callable<Integer> {
       DeploymentCheck.accounts(folder)
           .forEach((process, account) -> processes.put(environment.user(account), process));
     }
-    if (environment.hasCloudRun() && folders.stream().anyMatch(DeploymentCheck::receives)) {
-      processes.put(environment.user(environment.migrateWith() + "-receive"), "receive");
-    }
     String service =
         environment.hasCloudRun() && !onlyTables
             ? environment.user(environment.migrateWith() + "-migrate")
             : null;
+    if (service != null && folders.stream().anyMatch(DeploymentCheck::receives)) {
+      processes.put(environment.user(environment.migrateWith() + "-receive"), "receive");
+    }
     if (onlyTables ? folders.isEmpty() : processes.isEmpty() && service == null) {
       throw new IllegalArgumentException(
           "Found no deployment with topics or consumers. Go to the project's folder, or pass --deploy or --only-tables.");
