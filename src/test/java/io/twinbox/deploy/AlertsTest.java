@@ -113,7 +113,7 @@ class AlertsTest extends TwinboxTest {
         INSERT INTO produce_run (topic_name, source, backfill, watermark, since, until, max_bytes_billed, finished_at)
         VALUES ('orders', 'orders-source', '', now(), now(), now(), 1, now());
         INSERT INTO twinbox_tick VALUES ('produce', 'orders', 'by-hand', 'on-demand');
-        INSERT INTO receive_status (topic_name, source, secrets) VALUES ('orders', 'stripe', '{}');
+        INSERT INTO twinbox_receive_status (topic_name, source, secrets) VALUES ('orders', 'stripe', '{}');
         SELECT twinbox_pause('produce', 'orders', 'a test')
         """);
     ConfigurableApplicationContext twinbox =
