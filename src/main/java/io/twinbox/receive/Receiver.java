@@ -2,12 +2,15 @@ package io.twinbox.receive;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.LogAndRetry;
 import io.twinbox.receive.Refusal.Reason;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
@@ -27,7 +30,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Runs the route receive for each correctly signed request to a topic. As the engine of Camel's
- * platform-http, it decides what the route sees: the body, and nothing else that was not signed.
+ * platform-http, it decides what the route sees, which is nothing that was not signed.
  */
 @Component(PlatformHttpConstants.PLATFORM_HTTP_ENGINE_NAME)
 @ConditionalOnRouteSet("receive")
@@ -35,7 +38,9 @@ import org.springframework.stereotype.Component;
 @EnableScheduling
 public class Receiver implements PlatformHttpEngine, DisposableBean {
 
-  private final ReceiveProperties properties;
+  private final String topic;
+  private final String source;
+  private final EventFields fields;
   private final Signatures signatures;
   private final Counts counts;
   private final LogAndRetry log;
@@ -43,7 +48,7 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
   private final String path;
   private final int port;
 
-  /** Leaves half of the connections to the folder's other route sets. */
+  /** Leaves a connection for reports, or half of them for the folder's other route sets. */
   private final Semaphore connections;
 
   private volatile Route route;
@@ -54,14 +59,16 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
       JdbcClient jdbc,
       LogAndRetry log,
       Optional<WebhookServer> shared) {
-    String topic = settings.getRequiredProperty("topic.name");
+    topic = settings.getRequiredProperty("topic.name");
     int pool =
         settings.getRequiredProperty("spring.datasource.hikari.maximum-pool-size", int.class);
-    this.properties = properties;
+    source = properties.source();
+    fields = new EventFields(properties);
     this.log = log;
-    connections = new Semaphore(Math.max(1, pool / 2), true);
+    boolean isAlone = TwinboxProperties.routeSets(settings).size() == 1;
+    connections = new Semaphore(Math.max(1, isAlone ? pool - 1 : pool / 2), true);
     signatures = new Signatures(properties, settings);
-    counts = new Counts(jdbc, topic, properties.source());
+    counts = new Counts(jdbc, topic, source);
     counts.start(signatures.fingerprints());
     path = "/webhooks/" + topic;
     server = shared.orElseGet(WebhookServer::new);
@@ -74,7 +81,15 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
       Signatures.Claim claim = signatures.claim(request::getHeader);
       byte[] body = reader.read(request);
       signatures.verify(claim, body, Instant.now());
-      store(body, Webhook.read(properties, body, request.getHeader(ReceiveProperties.WEBHOOK_ID)));
+      Map<String, String> values =
+          fields.read(body, request.getHeader(ReceiveProperties.WEBHOOK_ID));
+      store(
+          Map.ofEntries(
+              Map.entry("topic", topic),
+              Map.entry("source", source),
+              Map.entry("event_key", fields.eventKey(values)),
+              Map.entry("attributes", fields.attributes(values)),
+              Map.entry("payload", body)));
       counts.add(Counts.ACCEPTED);
     } catch (Refusal refusal) {
       counts.add(refusal.getMessage());
@@ -82,12 +97,12 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
     }
   }
 
-  private void store(byte[] body, Webhook webhook) throws Refusal {
+  private void store(Map<String, Object> event) throws Refusal {
     if (!Uninterruptibles.tryAcquireUninterruptibly(connections, Body.TIMEOUT)) {
       throw new Refusal(Reason.UNAVAILABLE);
     }
     try {
-      if (!isRunning() || !route.run(body, webhook)) {
+      if (!isRunning() || !route.run(event)) {
         throw new Refusal(Reason.UNAVAILABLE);
       }
     } finally {
@@ -130,11 +145,9 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
       super(endpoint, steps);
     }
 
-    boolean run(byte[] body, Webhook webhook) {
+    boolean run(Map<String, Object> event) {
       Exchange exchange = getEndpoint().createExchange();
-      exchange.getMessage().setBody(body);
-      exchange.setVariable("eventKey", webhook.eventKey());
-      exchange.setVariable("attributes", webhook.attributes());
+      exchange.getMessage().setBody(event);
       try {
         getProcessor().process(exchange);
       } catch (Exception e) {
@@ -144,7 +157,7 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
         log.handleException(null, exchange, exchange.getException());
       }
       // Success needs the statement's result, and not only the absence of an error.
-      return exchange.getVariable("eventId") != null && !exchange.isFailed();
+      return exchange.getMessage().getBody() instanceof UUID && !exchange.isFailed();
     }
 
     @Override

@@ -102,7 +102,7 @@ final class Signatures {
         yield new Claim(id + "." + time + ".", time, valuesIn(header, " ", "v1,"));
       }
       default -> {
-        String header = require(headers.apply(properties.header())).replaceFirst("^sha256=", "");
+        String header = require(headers.apply(properties.header())).replace("sha256=", "");
         yield new Claim("", null, List.of(header, header.toLowerCase(Locale.ROOT)));
       }
     };
@@ -124,10 +124,7 @@ final class Signatures {
   }
 
   void verify(Claim claim, byte[] body, Instant now) throws Refusal {
-    if (keys.stream()
-        .map(key -> key.newHasher().putString(claim.prefix, ISO_8859_1).putBytes(body).hash())
-        .flatMap(Signatures::spellings)
-        .noneMatch(right -> claim.signatures.stream().anyMatch(given -> isEqual(right, given)))) {
+    if (keys.stream().noneMatch(key -> hasSigned(key, claim, body))) {
       throw new Refusal(Reason.WRONG_SIGNATURE);
     }
     if (claim.time != null
@@ -137,8 +134,11 @@ final class Signatures {
     }
   }
 
-  private static Stream<String> spellings(HashCode signature) {
-    return Stream.of(signature.toString(), Base64.getEncoder().encodeToString(signature.asBytes()));
+  private static boolean hasSigned(HashFunction key, Claim claim, byte[] body) {
+    HashCode right = key.newHasher().putString(claim.prefix, ISO_8859_1).putBytes(body).hash();
+    String hex = right.toString();
+    String base64 = Base64.getEncoder().encodeToString(right.asBytes());
+    return claim.signatures.stream().anyMatch(it -> isEqual(hex, it) || isEqual(base64, it));
   }
 
   /** Takes the same time however much of a guess is right. */

@@ -72,13 +72,15 @@ public final class ReceiveBenchmark extends TwinboxTest {
         TwinboxProcess recipe =
             launch(Pod.java("recipe", "target/test-classes", RecipeReceiver.class)).start()) {
       twinbox.ready();
-      Patience.whileAProcessStarts().until(() -> recipe.output().contains("Started Recipe"));
+      Patience.whileAProcessStarts().ignoreExceptions().untilAsserted(() -> send(recipe.port()));
       for (int round = 0; round <= 7; round++) {
+        double ownTime = Pod.processorSeconds(twinbox.pid());
+        double otherTime = Pod.processorSeconds(recipe.pid());
         double own = rate(port);
         double other = rate(recipe.port());
         System.out.printf(
-            "%-8s receive %,6.0f/s, recipe %,6.0f/s, ratio %.2f%n",
-            round == 0 ? "Warm-up" : "Round " + round, own, other, own / other);
+            "%-8s receive %,6.0f/s, recipe %,6.0f/s, ratio %.2f. Processor seconds: %.1f and %.1f%n",
+            round == 0 ? "Warm-up" : "Round " + round, own, other, own / other, Pod.processorSeconds(twinbox.pid()) - ownTime, Pod.processorSeconds(recipe.pid()) - otherTime);
       }
     }
   }

@@ -12,14 +12,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class WebhookTest {
+class EventFieldsTest {
 
   private static String read(String key, String body) {
     ReceiveProperties settings =
         new ReceiveProperties("s", "", "", key, "type=payload.type, of=payload.data.id", 0, "");
     try {
-      Webhook webhook = Webhook.read(settings, body.getBytes(UTF_8), "msg_1");
-      return webhook.eventKey() + " " + webhook.attributes();
+      EventFields fields = new EventFields(settings);
+      Map<String, String> values = fields.read(body.getBytes(UTF_8), "msg_1");
+      return fields.eventKey(values) + " " + fields.attributes(values);
     } catch (Refusal refusal) {
       return refusal.getMessage();
     }
