@@ -80,7 +80,12 @@ public final class ReceiveBenchmark extends TwinboxTest {
         double other = rate(recipe.port());
         System.out.printf(
             "%-8s receive %,6.0f/s, recipe %,6.0f/s, ratio %.2f. Processor seconds: %.1f and %.1f%n",
-            round == 0 ? "Warm-up" : "Round " + round, own, other, own / other, Pod.processorSeconds(twinbox.pid()) - ownTime, Pod.processorSeconds(recipe.pid()) - otherTime);
+            round == 0 ? "Warm-up" : "Round " + round,
+            own,
+            other,
+            own / other,
+            Pod.processorSeconds(twinbox.pid()) - ownTime,
+            Pod.processorSeconds(recipe.pid()) - otherTime);
       }
     }
   }
