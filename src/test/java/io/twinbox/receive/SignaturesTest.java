@@ -26,7 +26,7 @@ class SignaturesTest {
   private static final String SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
   private static final String OTHER = "whsec_b3RoZXIgc2VjcmV0IG9mIDI0IGJ5dGVz";
   private static final String BODY = "{\"id\": \"evt_1\",\r\n \"note\": \"5 € 😀\"}\n";
-  private static final long NOW = Instant.now().getEpochSecond();
+  private static final long NOW = 1_800_000_000;
 
   private static Signatures signatures(String scheme, String secret, String oldSecret) {
     return new Signatures(
