@@ -35,5 +35,5 @@ USER 10001:10001
 # -XX:-UseBASE64Intrinsics avoids CVE-2026-114938 if the base image lacks the fix.
 ENV TWINBOX_TOPIC_DIR=/etc/twinbox/topic \
     JDK_JAVA_OPTIONS="-XX:SharedArchiveFile=/opt/twinbox/twinbox.jsa -Xlog:cds=off -Xlog:aot=off --sun-misc-unsafe-memory-access=allow -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:-UseBASE64Intrinsics"
-EXPOSE 8080
+EXPOSE 8080 8081
 ENTRYPOINT ["java", "-jar", "/opt/twinbox/twinbox.jar"]

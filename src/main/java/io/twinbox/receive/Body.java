@@ -5,14 +5,12 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
 /** Reads a request's body, within limits that a stranger's requests cannot exceed. */
 final class Body implements AutoCloseable {
 
   static final int MAX_BYTES = 4_000_000;
-  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** A usual webhook is smaller, so large requests cannot keep it out. */
   private static final int OWN_BYTES = 32_768;
@@ -27,15 +25,11 @@ final class Body implements AutoCloseable {
     if (request.getContentLengthLong() > MAX_BYTES) {
       throw new Refusal(Reason.TOO_LARGE);
     }
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     byte[] chunk = new byte[8_192];
     try {
       InputStream in = request.getInputStream();
       for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
-        if (System.nanoTime() - deadline > 0) {
-          throw new Refusal(Reason.INCOMPLETE);
-        }
         makeRoom(body.size() + length);
         body.write(chunk, 0, length);
       }

@@ -32,7 +32,7 @@ public record ReceiveProperties(
 
   static final String WEBHOOK_ID = "webhook-id";
 
-  private static final String FIELD = "payload(\\.[^.,=\\s]+)+";
+  private static final String FIELD = "payload(\\.[^.,=\\s\\[]+)+";
   private static final String KEY = " *(" + WEBHOOK_ID + "|" + FIELD + ") *";
   private static final String ATTRIBUTE = " *(?!(?i)goog|outbox_)[\\w.-]{1,256}=" + FIELD + " *";
 

@@ -6,6 +6,7 @@ import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.LogAndRetry;
 import io.twinbox.receive.Refusal.Reason;
 import jakarta.servlet.http.HttpServletRequest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
   }
 
   private void store(Map<String, Object> event) throws Refusal {
-    if (!Uninterruptibles.tryAcquireUninterruptibly(connections, Body.TIMEOUT)) {
+    if (!Uninterruptibles.tryAcquireUninterruptibly(connections, Duration.ofSeconds(10))) {
       throw new Refusal(Reason.UNAVAILABLE);
     }
     try {

@@ -14,6 +14,7 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.catalina.valves.ValveBase;
 import org.apache.tomcat.util.modeler.Registry;
+import org.springframework.util.StringUtils;
 
 /**
  * The port for the webhooks of all topics in a process. It is open only while a topic uses it. It
@@ -50,7 +51,8 @@ public final class WebhookServer {
 
   private void open(ReceiveProperties settings) {
     Registry.disableRegistry();
-    Connector connector = new Connector();
+    HttpWithDeadline http = new HttpWithDeadline();
+    Connector connector = new Connector(http);
     connector.setThrowOnFailure(true);
     connector.setPort(settings.port());
     if (!settings.address().isEmpty() && !connector.setProperty("address", settings.address())) {
@@ -58,12 +60,13 @@ public final class WebhookServer {
           "twinbox.receive.address is not an address", "Write one such as 127.0.0.1 or 0.0.0.0.");
     }
     connector.setProperty("maxConnections", String.valueOf(MAX_CONNECTIONS));
-    connector.setProperty("connectionTimeout", String.valueOf(Body.TIMEOUT.toMillis()));
+    connector.setProperty("connectionTimeout", "10000");
+    connector.setProperty("maxHttpRequestHeaderSize", "32768");
     connector.setProperty("useVirtualThreads", "true");
     connector.setProperty("continueResponseTiming", "onRead");
     tomcat = new Tomcat();
     tomcat.setBaseDir(System.getProperty("java.io.tmpdir"));
-    tomcat.getHost().getParent().getPipeline().setBasic(new Paths());
+    tomcat.getHost().getParent().getPipeline().setBasic(new Paths(http));
     tomcat.setConnector(connector);
     try {
       tomcat.start();
@@ -76,13 +79,20 @@ public final class WebhookServer {
   }
 
   private final class Paths extends ValveBase {
+    private final HttpWithDeadline http;
+
+    Paths(HttpWithDeadline http) {
+      this.http = http;
+    }
+
     @Override
     public void invoke(Request request, Response response) throws IOException {
       // Tomcat has already refused a malformed request.
       if (response.isError()) {
         return;
       }
-      Receiver receiver = receivers.get(Objects.toString(request.getDecodedRequestURI(), ""));
+      String path = Objects.toString(request.getDecodedRequestURI(), "");
+      Receiver receiver = receivers.get(StringUtils.trimTrailingCharacter(path, '/'));
       if (receiver == null) {
         response.setStatus(HttpServletResponse.SC_NOT_FOUND);
       } else if (!request.getMethod().equals("POST")) {
@@ -91,12 +101,16 @@ public final class WebhookServer {
       } else {
         try {
           receiver.receive(request);
+          http.renew(request.getServletConnection());
+          return;
         } catch (Refusal refusal) {
           response.setStatus(refusal.status);
           response.setContentType("text/plain");
           response.getOutputStream().print(refusal.getMessage() + "\n");
         }
       }
+      // The connection's deadline must not cut off the next request, which may be a webhook.
+      response.setHeader("Connection", "close");
     }
   }
 }

@@ -68,6 +68,7 @@ class EventFieldsTest {
           signature  | hmac-sha256                    | needs a header
           header     | X-Signature                    | no other takes one
           key        | id                             | must list payload.FIELD
+          key        | payload.items[0].id            | must list payload.FIELD
           key        | webhook-id                     | only the signature standard-webhooks
           attributes | payload.type                   | must list NAME=payload.FIELD
           attributes | outbox_doubt=payload.doubt     | No name may begin

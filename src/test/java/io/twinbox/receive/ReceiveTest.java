@@ -232,6 +232,32 @@ class ReceiveTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
+  void aStrangerCannotKeepAConnectionBySendingSlowly() throws Exception {
+    Sender stripe = receive("receive");
+    try (Socket inHeaders = begin(stripe, "X: ");
+        Socket inBody = begin(stripe, "Content-Length: 1000000\r\n\r\n")) {
+      List<Socket> open = new ArrayList<>(List.of(inHeaders, inBody));
+      eventually()
+          .until(() -> {
+            open.removeIf(ReceiveTest::refusesAnotherByte);
+            // The sender's own connection outlasts the deadline.
+            assertThat(stripe.send(event("evt_1", "paid"))).isEqualTo(200);
+            return open.isEmpty();
+          });
+    }
+  }
+
+  private static boolean refusesAnotherByte(Socket socket) {
+    try {
+      socket.getOutputStream().write('x');
+      return false;
+    } catch (IOException _) {
+      return true;
+    }
+  }
+
+  @Test
   void itNeedsOnlyItsOwnRoleAndATopicMayHaveAnyName() throws Exception {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
@@ -243,7 +269,7 @@ class ReceiveTest extends TwinboxTest {
                 "spring.datasource.hikari.connection-init-sql=SET ROLE twinbox_receive")
             .port();
 
-    assertThat(new Sender(port, "a+b~c.d", SECRET).send(event("evt_1", "paid"))).isEqualTo(200);
+    assertThat(new Sender(port, "a+b~c.d/", SECRET).send(event("evt_1", "paid"))).isEqualTo(200);
     assertThat(refused()).isEqualTo("{}");
     assertThat(count("twinbox_receive_status WHERE accepted_at IS NOT NULL")).isOne();
     assertThatThrownBy(() -> jdbc.execute("SET ROLE twinbox_receive; TABLE pubsub_outbox"))
