@@ -78,11 +78,16 @@ END
 $$;
 
 -- Returns the rows of a table that this transaction or its savepoints have written, which are the rows whose xmin is still in progress.
+-- A view has no xmin, so all its rows count.
 CREATE FUNCTION pg_temp.written_rows(name text)
 RETURNS SETOF json
 LANGUAGE plpgsql
 AS $$
 BEGIN
+  IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = pg_temp.readable(name) AND attname = 'xmin') THEN
+    RETURN QUERY EXECUTE format('SELECT to_json(w.*) FROM %s AS w', pg_temp.readable(name));
+    RETURN;
+  END IF;
   RETURN QUERY EXECUTE format(
     $sql$
       SELECT to_json(w.*)

@@ -27,6 +27,7 @@ class ReferenceTest {
           "twinbox.outcome",
           "twinbox.outbox_id",
           "TWINBOX_DEV_SERVER",
+          "TWINBOX_ENV_FILE",
           "TWINBOX_URL",
           "TWINBOX_VERSION");
 

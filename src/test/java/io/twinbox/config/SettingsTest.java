@@ -81,7 +81,7 @@ class SettingsTest {
     start(Map.of());
     assertThat(output)
         .contains(
-            "TWINBOX_ROUTES is not set. Set it to one or more of produce, dispatch, consume,"
+            "TWINBOX_ROUTES is not set. Set it to one or more of produce, receive, dispatch, consume,"
                 + " maintain.");
     startWith("TWINBOX_ROUTES", "consumer");
     assertThat(output).contains("Unknown route set `consumer` in TWINBOX_ROUTES.");
