@@ -70,7 +70,10 @@ class ConsoleInBrowserTest extends TwinboxTest {
       createTopicAndSubscription();
       storeIncident();
       try (TwinboxProcess twinbox =
-          configure(TwinboxProcess.classes("hawtio"), "produce,dispatch,consume,maintain")
+          configure(TwinboxProcess.classes("hawtio"), "produce,receive,dispatch,consume,maintain")
+              .with("TWINBOX_RECEIVE_SIGNATURE", "stripe", "TWINBOX_RECEIVE_SECRET", "whsec_1")
+              .with("TWINBOX_RECEIVE_SOURCE", "service", "TWINBOX_RECEIVE_KEY", "payload.id")
+              .with("TWINBOX_RECEIVE_PORT", "0")
               .with("TWINBOX_PRODUCE_INTERVAL", "1h", "BIGQUERY_EMULATOR_HOST", bigQuery.url())
               .with("SERVER_ADDRESS", "127.0.0.1", "TWINBOX_OPERATE_LOGIN_REQUIRED", "false")
               .with("TWINBOX_OPERATE_SHOW_PAYLOADS", "true")
