@@ -59,7 +59,7 @@ AS $$
                  FROM jsonb_object_keys(refused || (counts - 'accepted')) AS key),
       refused_at = CASE WHEN counts - 'accepted' = '{}' THEN refused_at ELSE now() END,
       refusing_since = CASE WHEN counts -> 'accepted' IS NULL THEN coalesce(refusing_since, CASE WHEN counts - 'no signature' <> '{}' THEN now() END) END,
-      unusable = unusable + coalesce(CAST(counts ->> 'no key' AS bigint), 0) + coalesce(CAST(counts ->> 'unusable value' AS bigint), 0)
+      unusable = unusable + (SELECT coalesce(sum(CAST(value AS bigint)), 0) FROM jsonb_each_text(counts) WHERE key IN ('no key', 'no attribute', 'unusable value'))
   WHERE topic_name = topic
 $$;
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
 import io.twinbox.pubsub.JsonFields;
+import io.twinbox.receive.ReceiveProperties.Attribute;
 import io.twinbox.receive.Refusal.Reason;
 import java.io.ByteArrayInputStream;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ final class EventFields {
   private static final Escaper ESCAPER = new PercentEscaper("-._~/", false);
 
   private final List<String> keyParts;
-  private final List<String[]> attributes;
+  private final List<Attribute> attributes;
   private final JsonFields json;
 
   EventFields(ReceiveProperties settings) {
@@ -31,7 +32,7 @@ final class EventFields {
     attributes = settings.attributeFields();
     json =
         new JsonFields(
-            Stream.concat(keyParts.stream(), attributes.stream().map(pair -> pair[1])).toList());
+            Stream.concat(keyParts.stream(), attributes.stream().map(Attribute::field)).toList());
   }
 
   /** Returns the values of all fields that the settings name. */
@@ -54,13 +55,15 @@ final class EventFields {
     return storable(key.toString(), MAX_KEY_BYTES);
   }
 
-  /** Returns a JSON object. */
+  /** Returns a JSON object. Without an attribute, a consumer might skip the event for good. */
   String attributes(Map<String, String> values) throws Refusal {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
-    for (String[] attribute : attributes) {
-      String value = values.getOrDefault(attribute[1], "");
+    for (Attribute attribute : attributes) {
+      String value = values.getOrDefault(attribute.field(), "");
       if (!value.isEmpty()) {
-        object.put(attribute[0], storable(value, MAX_ATTRIBUTE_BYTES));
+        object.put(attribute.name(), storable(value, MAX_ATTRIBUTE_BYTES));
+      } else if (!attribute.isOptional()) {
+        throw new Refusal(Reason.NO_ATTRIBUTE);
       }
     }
     return object.toString();

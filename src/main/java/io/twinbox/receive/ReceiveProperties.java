@@ -5,6 +5,7 @@ import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.Pattern;
 import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.validation.annotation.Validated;
 
@@ -25,26 +26,30 @@ public record ReceiveProperties(
     @Pattern(
             regexp = "|" + ATTRIBUTE + "(," + ATTRIBUTE + "){0,49}",
             message =
-                "must list NAME=payload.FIELD, separated by commas. No name may begin with goog or outbox_")
+                "must list NAME=payload.FIELD or NAME=optional(payload.FIELD), separated by commas. No name may begin with goog or outbox_")
         String attributes,
     @Min(0) @Max(65_535) int port,
     String address) {
 
   static final String WEBHOOK_ID = "webhook-id";
 
-  private static final String FIELD = "payload(\\.[^.,=\\s\\[]+)+";
+  private static final String FIELD = "payload(\\.[^.,=\\s\\[()]+)+";
   private static final String KEY = " *(" + WEBHOOK_ID + "|" + FIELD + ") *";
-  private static final String ATTRIBUTE = " *(?!(?i)goog|outbox_)[\\w.-]{1,256}=" + FIELD + " *";
+  private static final String ATTRIBUTE =
+      " *(?!(?i)goog|outbox_)[\\w.-]{1,256}=(" + FIELD + "|optional\\(" + FIELD + "\\)) *";
+
+  /** An attribute of the event, and the field that it comes from. */
+  record Attribute(String name, String field, boolean isOptional) {}
 
   List<String> keyParts() {
     return List.of(key.replace(" ", "").split(","));
   }
 
-  /** Returns each attribute's name and field. */
-  List<String[]> attributeFields() {
-    return List.of(attributes.replace(" ", "").split(",")).stream()
-        .map(attribute -> attribute.split("="))
-        .filter(pair -> pair.length == 2)
+  List<Attribute> attributeFields() {
+    return Stream.of(attributes.replace(" ", "").split(","))
+        .map(attribute -> attribute.split("[=()]"))
+        .filter(words -> words.length > 1)
+        .map(words -> new Attribute(words[0], words[words.length - 1], words.length > 2))
         .toList();
   }
 
@@ -60,7 +65,7 @@ public record ReceiveProperties(
 
   @AssertTrue(message = "two attributes have the same name")
   boolean isEachAttributeUnique() {
-    return attributeFields().stream().map(pair -> pair[0]).distinct().count()
+    return attributeFields().stream().map(Attribute::name).distinct().count()
         == attributeFields().size();
   }
 }

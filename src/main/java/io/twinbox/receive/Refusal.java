@@ -11,6 +11,7 @@ final class Refusal extends Exception {
     WRONG_SIGNATURE(401),
     WRONG_TIME(401),
     NO_KEY(400),
+    NO_ATTRIBUTE(400),
     UNUSABLE_VALUE(400),
     INCOMPLETE(408),
     TOO_LARGE(413),

@@ -66,8 +66,9 @@ class WebhookAlarmsTest extends CommandTestBase {
     repair("accept-refused");
     assertThat(trouble()).isEmpty();
 
-    report("{\"unusable value\": 1}");
+    report("{\"unusable value\": 1, \"no attribute\": 2}");
     assertThat(trouble()).containsExactly("signed but unusable needs repair");
+    assertThat(rows("overview", "state", "count")).contains("signed but unusable 3");
   }
 
   @Test

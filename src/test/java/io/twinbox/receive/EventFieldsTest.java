@@ -11,12 +11,16 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EventFieldsTest {
 
   private static String read(String key, String body) {
-    ReceiveProperties settings =
-        new ReceiveProperties("s", "", "", key, "type=payload.type, of=payload.data.id", 0, "");
+    return read(key, "type=optional(payload.type), of=optional(payload.data.id)", body);
+  }
+
+  private static String read(String key, String attributes, String body) {
+    ReceiveProperties settings = new ReceiveProperties("s", "", "", key, attributes, 0, "");
     try {
       EventFields fields = new EventFields(settings);
       Map<String, String> values = fields.read(body.getBytes(UTF_8), "msg_1");
@@ -50,6 +54,15 @@ class EventFieldsTest {
     assertThat(read(key, body)).isEqualTo(result);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"\"typ\": \"paid\"", "\"type\": null", "\"type\": {\"name\": \"paid\"}"})
+  void aRequestWithoutAnAttributeIsRefusedUnlessThatIsOptional(String field) {
+    String body = "{\"id\": \"a\", %s}".formatted(field);
+
+    assertThat(read("payload.id", "type=payload.type", body)).isEqualTo("no attribute");
+    assertThat(read("payload.id", "type=optional(payload.type)", body)).isEqualTo("a {}");
+  }
+
   @Test
   void valuesMayBeAsLongAsTheOutboxAllows() {
     assertThat(read("payload.id", Sender.event("k".repeat(10_000), "é".repeat(512))))
@@ -71,11 +84,13 @@ class EventFieldsTest {
           key        | payload.items[0].id            | must list payload.FIELD
           key        | webhook-id                     | only the signature standard-webhooks
           attributes | payload.type                   | must list NAME=payload.FIELD
+          attributes | type=optional(payload.type     | must list NAME=payload.FIELD
           attributes | outbox_doubt=payload.doubt     | No name may begin
           attributes | a=payload.type, a=payload.kind | the same name
           """)
   void checkFindsASettingThatCannotWork(String name, String value, String problem) {
     Map<String, Object> settings = new HashMap<>(Map.of("twinbox.receive.signature", "stripe"));
+    settings.put("twinbox.receive.attributes", "a=payload.a.b, c=optional(payload.c)");
     settings.put("twinbox.receive." + name, value);
 
     assertThat(InvalidSetting.check(TopicSettings.read(Path.of("none"), settings)))
