@@ -44,6 +44,10 @@ final class StockCamel extends RouteBuilder {
 
   /** Starts the consumer of a subscription, which is given as PROJECT:NAME. */
   static void start(DataSource pool, String pubSubEndpoint, String subscription) throws Exception {
+    start(pool, pubSubEndpoint, new StockCamel(pool, subscription));
+  }
+
+  static void start(DataSource pool, String pubSubEndpoint, RouteBuilder routes) throws Exception {
     CamelContext camel = new DefaultCamelContext();
     camel.disableJMX();
     // The class path has Twinbox's own version of this language.
@@ -56,7 +60,7 @@ final class StockCamel extends RouteBuilder {
     camel
         .getRegistry()
         .bind("required", new SpringTransactionPolicy(new JdbcTransactionManager(pool)));
-    camel.addRoutes(new StockCamel(pool, subscription));
+    camel.addRoutes(routes);
     camel.start();
   }
 
