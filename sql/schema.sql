@@ -982,7 +982,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Records the start of an attempt to make a message's call, and returns what is known about earlier attempts. Returns no
 --   row if no call is due, because the message is already applied, discarded, stored for a retry, or waiting behind an
 --   earlier message.
---   Defined in V15, V34.
+--   Defined in V15, V34, V78.
 
 -- call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL::text[]) RETURNS bigint
 --   Repairs the calls of the given stored messages, retries the messages, and returns their number. Skips calls for which

@@ -40,6 +40,8 @@ CREATE OR REPLACE FUNCTION call_begin(
   its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval)
 RETURNS TABLE (call_key text, response text, first_made timestamptz, forgotten boolean, route_changed boolean, maybe_busy boolean, began timestamptz)
 LANGUAGE plpgsql
+-- With the default of 1,000 rows, PostgreSQL would plan the caller's statement anew for every message.
+ROWS 1
 SET search_path FROM CURRENT
 -- If another transaction has locked the call to apply or repair its message, give up soon, because waiting ties up a connection.
 SET lock_timeout TO '500ms'

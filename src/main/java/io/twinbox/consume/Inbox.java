@@ -46,6 +46,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
 
   private final FirstQuery takeKey = new FirstQuery(statement("take-key"));
   private final FirstQuery takeKeyInOrder = new FirstQuery(statement("take-key-in-order"));
+  private final FirstQuery takeKeyOfCall = new FirstQuery(statement("take-key-of-call"));
   private final String takeKeys = statement("take-keys");
   private final String forget = SqlResources.read("sql/consume/forget.sql");
   private final String dropUnordered = SqlResources.read("sql/consume/drop-unordered.sql");
@@ -163,6 +164,9 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     String orderingKey = delivery.waitsFor();
     ResultSetExtractor<Boolean> isNew = row -> isNew(row, delivery);
     try {
+      if (calls.hasRoute()) {
+        return takeKeyOfCall.run(connection, isNew, consumer, delivery.key, orderingKey);
+      }
       return orderingKey == null
           ? takeKey.run(connection, isNew, consumer, delivery.key)
           : takeKeyInOrder.run(connection, isNew, consumer, delivery.key, orderingKey);

@@ -118,6 +118,26 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
+  void beginningACallIsNotPlannedAnewForEachMessage() throws SQLException {
+    try (Connection connection = as("consume").getConnection()) {
+      JdbcClient session = JdbcClient.create(new SingleConnectionDataSource(connection, true));
+      table =
+          new OpenCalls(session, new CallProperties(Duration.ofHours(23), null), "ledger", true);
+      for (int message = 0; message < 20; message++) {
+        begin("E" + message);
+      }
+
+      assertThat(
+              session
+                  .sql(
+                      "SELECT generic_plans FROM pg_prepared_statements WHERE statement ~ 'FROM call_begin'")
+                  .query(long.class)
+                  .single())
+          .isPositive();
+    }
+  }
+
+  @Test
   void aFailedAtMostOnceCallStaysFailedUntilAnOperatorMarksItAsNeverMade() {
     repeatCall(Duration.ZERO);
     store("mail", 1, 1, "infinity");
@@ -256,13 +276,8 @@ class OpenCallsTest extends TwinboxTest {
       first.setAutoCommit(false);
       JdbcClient apply = JdbcClient.create(new SingleConnectionDataSource(first, true));
       apply
-          .sql(SqlResources.read("sql/consume/take-key.sql"))
-          .params("ledger", "E1")
-          .query()
-          .singleRow();
-      apply
-          .sql(SqlResources.read("sql/consume/forget.sql"))
-          .params(Map.of("consumer", "ledger", "key", "E1"))
+          .sql(SqlResources.read("sql/consume/take-key-of-call.sql"))
+          .params("ledger", "E1", "customer")
           .query()
           .singleRow();
       second = CompletableFuture.supplyAsync(() -> begin("E1"));
