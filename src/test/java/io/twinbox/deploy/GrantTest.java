@@ -262,6 +262,7 @@ class GrantTest {
       value = {
         "INSERT INTO ledger_orders VALUES (1) | Move sample rows to sample-rows.sql",
         "CREATE SCHEMA old CREATE TABLE pubsub_outbox () | Leave those to the Job migrate",
+        "GRANT SELECT ON ALL TABLES IN SCHEMA public TO PUBLIC | name your own tables instead",
         "ROLLBACK; CREATE TABLE ledger_orders () | Run this file with psql",
         "COMMIT; CREATE TABLE other (a txt) | type \"txt\" does not exist"
       })

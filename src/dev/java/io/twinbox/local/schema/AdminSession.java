@@ -44,7 +44,8 @@ public final class AdminSession implements AutoCloseable {
   private static final String NOT_GRANTED = "01007";
   private static final String NO_RIGHT =
       "Connect as a user with CREATEROLE who is a member of the owner of the schema and the tables."
-          + " Since PostgreSQL 16, it needs the ADMIN OPTION of roles that another user has created.";
+          + " Since PostgreSQL 16, it needs the ADMIN OPTION of roles that another user has created."
+          + " But if the statement says ALL TABLES, name your own tables instead, because Twinbox's are in the schema too.";
   private static final Map<String, String> ADVICE =
       Map.of(
           "42P01",
