@@ -55,7 +55,7 @@ final class EventFields {
     return storable(key.toString(), MAX_KEY_BYTES);
   }
 
-  /** Returns a JSON object. Without an attribute, a consumer might skip the event for good. */
+  /** Returns them as JSON. A missing one is refused, because consumers might skip the event. */
   String attributes(Map<String, String> values) throws Refusal {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     for (Attribute attribute : attributes) {

@@ -14,7 +14,7 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 
 /**
  * Stops reading from a connection that brings no webhook in time. Tomcat's own timeout begins anew
- * with each byte, so a stranger could keep all connections for ever.
+ * with each byte, so a stranger could keep all connections forever.
  */
 final class HttpWithDeadline extends Http11NioProtocol {
 
