@@ -5,10 +5,8 @@ import jakarta.validation.constraints.DecimalMin;
 import jakarta.validation.constraints.NotNull;
 import java.time.Duration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.validation.annotation.Validated;
 
 /** Settings of calls. {@code application.properties} documents them. */
-@Validated
 @ConfigurationProperties("twinbox.consume")
 public record CallProperties(
     @NotNull Duration repeatCall, @DecimalMin("0.01") Double requestsPerSecond) {

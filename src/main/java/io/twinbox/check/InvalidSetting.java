@@ -63,10 +63,16 @@ public final class InvalidSetting implements Rule {
           Instant.class,
           "a time such as 2026-01-01T00:00:00Z");
 
-  // These take time to create, and a pod never needs them.
-  private static final Supplier<Validator> VALIDATOR =
+  /** Checks the ranges of Twinbox's settings. It is slow to create, so all folders share it. */
+  public static final Supplier<Validator> VALIDATOR =
       Suppliers.memoize(() ->
-          new SpringValidatorAdapter(Validation.buildDefaultValidatorFactory().getValidator()));
+          new SpringValidatorAdapter(Validation.buildDefaultValidatorFactory().getValidator()) {
+            @Override
+            public boolean supports(Class<?> settings) {
+              return settings.getName().startsWith("io.twinbox.");
+            }
+          });
+
   private static final Supplier<Map<Class<?>, String>> SETTINGS_CLASSES =
       Suppliers.memoize(InvalidSetting::findSettingsClasses);
 

@@ -9,10 +9,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
-import org.springframework.validation.annotation.Validated;
 
 /** Configures which parts of a message form its inbox key. See docs/other-publishers.md. */
-@Validated
 @ConfigurationProperties("twinbox.consume")
 public record KeyProperties(
     @DefaultValue(OUTBOX_ID) @Pattern(regexp = PARTS, message = NO_PARTS) String key,

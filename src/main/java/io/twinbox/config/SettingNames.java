@@ -59,7 +59,7 @@ public final class SettingNames {
   static String meant(String name) {
     String letters = letters(name);
     return letters.startsWith("twinbox") && !REMOVED.containsKey(letters)
-        ? KNOWN.get(nearest(letters))
+        ? KNOWN.get(KNOWN.containsKey(letters) ? letters : nearest(letters))
         : name;
   }
 

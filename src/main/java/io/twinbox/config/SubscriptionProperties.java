@@ -3,7 +3,6 @@ package io.twinbox.config;
 import jakarta.validation.constraints.Pattern;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.env.Environment;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * What the Pub/Sub subscription receives and keeps. The user has to configure this, because a
@@ -11,7 +10,6 @@ import org.springframework.validation.annotation.Validated;
  *
  * @param receivesAll null if it is not set
  */
-@Validated
 @ConfigurationProperties("twinbox.subscription")
 public record SubscriptionProperties(
     @Pattern(regexp = DAYS, message = RULE) String retention, Boolean receivesAll) {

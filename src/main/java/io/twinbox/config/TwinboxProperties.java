@@ -11,10 +11,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
-import org.springframework.validation.annotation.Validated;
 
 /** What a process runs. {@code application.properties} documents each setting. */
-@Validated
 @ConfigurationProperties("twinbox")
 public record TwinboxProperties(
     @NotNull List<String> routes,

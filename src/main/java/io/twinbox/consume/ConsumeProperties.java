@@ -10,13 +10,11 @@ import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of the consuming side. {@code application.properties} documents each of them. A number
  * without a unit means seconds in PostgreSQL, which also reads {@code lockTimeout}.
  */
-@Validated
 @ConfigurationProperties("twinbox.consume")
 public record ConsumeProperties(
     @Min(1) @Max(200) int concurrency,

@@ -2,13 +2,11 @@ package io.twinbox.database;
 
 import jakarta.validation.constraints.NotNull;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings for detecting a database restore. {@code application.properties} documents them.
  *
  * @param address is no setting. {@link Pauses} adds it under {@code serve}
  */
-@Validated
 @ConfigurationProperties("twinbox.restore")
 record RestoreProperties(boolean hold, @NotNull String instance, String address) {}

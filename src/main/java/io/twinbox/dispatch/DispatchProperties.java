@@ -6,13 +6,11 @@ import java.time.temporal.ChronoUnit;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of the dispatching side. {@code application.properties} documents each of them. A number
  * without a unit means seconds in PostgreSQL, which also reads {@code claimTimeout}.
  */
-@Validated
 @ConfigurationProperties("twinbox.dispatch")
 public record DispatchProperties(
     String topic,

@@ -10,13 +10,11 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.StringUtils;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of produce, which {@code application.properties} documents. The statements read them as
  * texts; this record refuses what they could not use, before anything is billed.
  */
-@Validated
 @ConfigurationProperties("twinbox.produce")
 record ProduceProperties(
     @NotNull Instant from,

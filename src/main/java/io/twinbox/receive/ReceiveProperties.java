@@ -7,10 +7,8 @@ import jakarta.validation.constraints.Pattern;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.validation.annotation.Validated;
 
 /** The settings of receive. The secrets are not among them, because an error would quote them. */
-@Validated
 @ConfigurationProperties("twinbox.receive")
 public record ReceiveProperties(
     String source,

@@ -37,6 +37,7 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.io.DefaultResourceLoader;
 
 /**
  * Runs a Spring context for each topic and consumer folder in one JVM. Each registers in the
@@ -71,6 +72,7 @@ public final class Twinboxes implements AutoCloseable {
   private final HeapShare heap;
   private final MetricOwners metricOwners = new MetricOwners();
   private final WebhookServer webhooks = new WebhookServer();
+  private final DefaultResourceLoader classFiles = new DefaultResourceLoader();
   private List<MultiCollector> furtherMetrics = List.of();
   private volatile Map<Folder, ConfigurableApplicationContext> running = Map.of();
 
@@ -116,6 +118,9 @@ public final class Twinboxes implements AutoCloseable {
     CompletableFuture<Void> built = new CompletableFuture<>();
     SpringApplication application = new SpringApplication();
     application.setEnvironment(environment);
+    if (!isFirst) {
+      application.setApplicationContextFactory(_ -> new QuickContext(classFiles));
+    }
     if (loaded.containsKey(folder)) {
       // Setting up the log again would reset the levels of the folders that are still running.
       application.setListeners(
@@ -205,6 +210,7 @@ public final class Twinboxes implements AutoCloseable {
 
   public void start() {
     loaded.keySet().forEach(this::awaitLoaded);
+    classFiles.clearResourceCaches();
     mayWork.complete(true);
     Map<Folder, ConfigurableApplicationContext> started = new LinkedHashMap<>();
     loaded.forEach((folder, stages) -> started.put(folder, await(folder, stages.context())));

@@ -1,5 +1,8 @@
 package io.twinbox.start;
 
+import static org.springframework.boot.context.properties.EnableConfigurationProperties.VALIDATOR_BEAN_NAME;
+
+import io.twinbox.check.InvalidSetting;
 import io.twinbox.check.Rules;
 import io.twinbox.config.RequiredSettings;
 import io.twinbox.config.SettingsCheck;
@@ -32,6 +35,7 @@ public class StartCheck implements BeanFactoryPostProcessor {
     mistakes.addAll(Rules.ofFiles(settings, routeSets));
     StartupException.throwIfAny(mistakes);
     process.requireCredentials(routeSets);
+    beans.registerSingleton(VALIDATOR_BEAN_NAME, InvalidSetting.VALIDATOR.get());
   }
 
   /** Returns the mistakes of a folder that is about to run as a part of its project. */

@@ -1,11 +1,14 @@
 package io.twinbox.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.boot.context.properties.EnableConfigurationProperties.VALIDATOR_BEAN_NAME;
 
+import io.twinbox.check.InvalidSetting;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.validation.Validator;
 
 class CallPropertiesTest {
 
@@ -14,6 +17,7 @@ class CallPropertiesTest {
 
   private static ApplicationContextRunner repeatCall(String value) {
     return new ApplicationContextRunner()
+        .withBean(VALIDATOR_BEAN_NAME, Validator.class, InvalidSetting.VALIDATOR)
         .withUserConfiguration(Settings.class)
         .withPropertyValues("twinbox.consume.repeat-call=" + value);
   }

@@ -88,6 +88,12 @@ class SettingsTest {
   }
 
   @Test
+  void aValueOutsideItsRangeKeepsTheProcessFromStarting() {
+    startWith("TWINBOX_MIGRATIONS", "never");
+    assertThat(output).contains("Property: twinbox.migrations", "never");
+  }
+
+  @Test
   void produceThatRunsOnceDoesNotEndOtherRouteSets() {
     startWith("TWINBOX_ROUTES", "produce,consume");
     assertThat(output).contains("Set TWINBOX_PRODUCE_INTERVAL, such as 15m,");

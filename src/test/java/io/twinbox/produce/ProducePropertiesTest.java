@@ -1,13 +1,14 @@
 package io.twinbox.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.boot.context.properties.EnableConfigurationProperties.VALIDATOR_BEAN_NAME;
 
+import io.twinbox.check.InvalidSetting;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
+import org.springframework.validation.Validator;
 
 class ProducePropertiesTest {
 
@@ -16,7 +17,7 @@ class ProducePropertiesTest {
 
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
-          .withConfiguration(AutoConfigurations.of(ValidationAutoConfiguration.class))
+          .withBean(VALIDATOR_BEAN_NAME, Validator.class, InvalidSetting.VALIDATOR)
           .withUserConfiguration(Configuration.class)
           .withPropertyValues(
               "twinbox.produce.from=2026-01-01T00:00:00Z",

@@ -15,6 +15,7 @@ import io.twinbox.files.TopicFile;
 import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.pubsub.TestPubSub;
+import io.twinbox.serve.QuickContext;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -46,6 +47,7 @@ import org.springframework.boot.ApplicationContextFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -73,6 +75,7 @@ public abstract class TwinboxTest {
 
   private static final LocalPostgres POSTGRES = startPostgres();
 
+  private static final DefaultResourceLoader CLASS_FILES = new DefaultResourceLoader();
   private static final AtomicInteger DATABASES = new AtomicInteger();
 
   /** Instances that start together share the JVM's Logback, which one at a time may configure. */
@@ -269,7 +272,8 @@ public abstract class TwinboxTest {
       ConfigurableApplicationContext context =
           new SpringApplicationBuilder(TwinboxApplication.class)
               .web(web ? WebApplicationType.SERVLET : WebApplicationType.NONE)
-              .contextFactory(web ? ApplicationContextFactory.DEFAULT : type -> new QuickContext())
+              .contextFactory(
+                  web ? ApplicationContextFactory.DEFAULT : _ -> new QuickContext(CLASS_FILES))
               .registerShutdownHook(false)
               .initializers(prepared -> LOGGING_SETUP.unlock())
               .run(all.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new));

@@ -42,7 +42,6 @@ public final class ThrowawayServer implements AutoCloseable {
     server = ServerUrl.parse(url, "--dev-server");
     this.isShared = isShared;
     String first = server.database().isEmpty() ? "postgres" : server.database();
-    admin = new JdbcTemplate(dataSource(first));
     try {
       livenessConnection = DriverManager.getConnection(url(first) + "ApplicationName=" + id);
     } catch (SQLException e) {
@@ -51,6 +50,9 @@ public final class ThrowawayServer implements AutoCloseable {
           "Cannot connect to the --dev-server: "
               + Causes.describe(e).replace(server.parameters(), ""));
     }
+    // Logging in takes longer than most statements, but a team's server may end an idle session.
+    admin =
+        isShared ? new JdbcTemplate(dataSource(first)) : ThrowawayDatabase.jdbc(livenessConnection);
   }
 
   boolean isShared() {

@@ -15,15 +15,11 @@ final class RequestGaps {
   /** The first absent value that a step has used. No request is sent after that. */
   private Absent used;
 
-  /** Whether the body comes from data. If that is null, Camel would send a GET instead. */
-  private boolean requiresBody;
+  /** The expression that has set the body. If it gives null, Camel would send a GET instead. */
+  private String bodySource;
 
-  private boolean allowsNull;
-
-  /** Notes the expression that has set the body. */
   void requireBody(String source) {
-    requiresBody = !Expr.of(source).is("null");
-    allowsNull = Absent.isIntended(source);
+    bodySource = source;
   }
 
   void withhold(Absent value) {
@@ -32,7 +28,8 @@ final class RequestGaps {
 
   /** A data format would turn a missing body into the text "null". */
   void beforeMarshalling(Exchange exchange, String sentVariable) {
-    if (lacksBody(exchange, sentVariable) && (sentVariable != null || !allowsNull)) {
+    if (lacksBody(exchange, sentVariable)
+        && (sentVariable != null || !Absent.isIntended(bodySource))) {
       String name = sentVariable == null ? Assignments.BODY : "variable." + sentVariable;
       RequiredValues.use(Absent.storedIn(name, "${%s}".formatted(name), exchange), exchange);
     }
@@ -40,7 +37,9 @@ final class RequestGaps {
 
   private boolean lacksBody(Exchange exchange, String sentVariable) {
     return sentVariable == null
-        ? requiresBody && exchange.getMessage().getBody() == null
+        ? exchange.getMessage().getBody() == null
+            && bodySource != null
+            && !Expr.of(bodySource).is("null")
         : ExchangeHelper.getVariable(exchange, sentVariable) == null;
   }
 
@@ -52,7 +51,7 @@ final class RequestGaps {
   RuntimeException beforeRequest(Exchange exchange, String sentVariable) {
     StepResults.useHeaders(name -> true, exchange);
     boolean lacksBody = lacksBody(exchange, sentVariable);
-    requiresBody = false;
+    bodySource = null;
     if (used != null) {
       return used.inRequest();
     }

@@ -12,10 +12,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
-import org.springframework.validation.annotation.Validated;
 
 /** Settings of the command reconcile, which {@code application.properties} documents. */
-@Validated
 @ConfigurationProperties("twinbox.reconcile")
 public record ReconcileProperties(
     @DefaultValue("month") Period period,
