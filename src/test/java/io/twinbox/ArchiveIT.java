@@ -140,6 +140,25 @@ class ArchiveIT {
   }
 
   @Test
+  void aServiceGetsAnAotCacheWithoutUsingItsSettingsAndStillStartsIfThatIsDamaged()
+      throws IOException {
+    String own = "export XDG_CACHE_HOME=$HOME/service; ";
+    run(0, own + "CI= TWINBOX_MIGRATIONS=only twinbox serve --help");
+    Patience.whileAProcessStarts()
+        .until(() -> run(0, own + "ls $XDG_CACHE_HOME/twinbox").matches("\\d+\\.aot\n"));
+
+    String origin =
+        "cd /; JDK_JAVA_OPTIONS=-verbose:class twinbox serve --help | grep ' java.sql.SQLException '";
+    assertThat(run(0, own + origin)).contains("shared objects file");
+    String damage =
+        """
+        chmod u+w $XDG_CACHE_HOME/twinbox/*
+        dd if=/dev/zero of="$(ls $XDG_CACHE_HOME/twinbox/*)" bs=1024 seek=2000 count=9000 conv=notrunc 2>/dev/null
+        """;
+    assertThat(run(0, own + damage + "twinbox serve --help")).startsWith("Usage");
+  }
+
+  @Test
   void onlyAServiceUsesTheOptimisingCompiler() throws IOException {
     String level =
         "JDK_JAVA_OPTIONS=-XX:+PrintFlagsFinal twinbox %s --help | grep ' TieredStopAtLevel '";

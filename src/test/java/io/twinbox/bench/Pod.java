@@ -1,6 +1,7 @@
 package io.twinbox.bench;
 
 import io.twinbox.TwinboxApplication;
+import io.twinbox.files.TopicFile;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.File;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Starts processes with the JVM options of their pods in {@code k8s/}, and measures them. */
 final class Pod {
@@ -25,7 +27,7 @@ final class Pod {
   /** Prepares a process that uses the container image's files, to get a realistic startup time. */
   static TwinboxProcess.Launch ofImage(String routes) {
     List<String> command = jvmOptions(routes);
-    command.addAll(List.of(Image.WITH_ARCHIVE, "-jar", Image.EXTRACTED));
+    command.addAll(List.of("-XX:AOTCache=" + Image.CACHE, "-jar", Image.JAR));
     return TwinboxProcess.java(routes, command.toArray(String[]::new));
   }
 
@@ -38,6 +40,10 @@ final class Pod {
 
   private static List<String> jvmOptions(String name) {
     List<String> command = new ArrayList<>(List.of("-XX:+UseSerialGC", "-Xmx384m"));
+    Pattern.compile("-XX:Tier4\\w+=\\d+")
+        .matcher(TopicFile.read(Path.of("Dockerfile")))
+        .results()
+        .forEach(threshold -> command.add(threshold.group()));
     if (name.equals("serve")) {
       command.add("-Xmx614m");
     } else if (!name.equals("consume")) {

@@ -17,8 +17,7 @@ import org.springframework.util.FileSystemUtils;
  * Compares the throughput of produce with that of a single INSERT … SELECT of the same events,
  * which is its upper bound. An argument selects another measurement. With {@code memory}, it
  * measures the memory used for large query results. With {@code preview}, it compares the commands
- * preview and produce. With {@code cgroup FOLDER}, it measures produce while the index of published
- * event ids does not fit into memory (see {@link MemoryLimit}).
+ * preview and produce.
  */
 public final class ProduceBenchmark extends TwinboxTest {
 
@@ -42,8 +41,6 @@ public final class ProduceBenchmark extends TwinboxTest {
       benchmark.memory("10,000 small rows, then 500 of 1 MB", 10_500, 10_000);
     } else if (List.of(arguments).contains("preview")) {
       benchmark.comparePreview(5 * ROWS);
-    } else if (List.of(arguments).contains("cgroup")) {
-      benchmark.beyondMemory(Path.of(arguments[1]));
     } else {
       benchmark.compare("Without ordering keys");
       String query = Files.readString(benchmark.topicDir.resolve("query.sql"));
@@ -109,18 +106,6 @@ public final class ProduceBenchmark extends TwinboxTest {
             preview.output(), options, exitCode, seconds, run, seconds / run);
       }
     }
-  }
-
-  private void beyondMemory(Path cgroup) throws Exception {
-    MemoryLimit limit = new MemoryLimit(cgroup, jdbc, "pubsub_outbox_done_pkey");
-    jdbc.update(
-        """
-        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
-        SELECT CAST(key AS uuid), 'invoices', 'earlier', '', '1' FROM (%s) AS keys
-        """
-            .formatted(MemoryLimit.EVEN_KEYS),
-        4_500_000);
-    limit.compare(ROWS / 2, () -> produce(ROWS / 2, ROWS, FAR).rate());
   }
 
   /** Runs produce once, and measures it from its request for the first page of results. */

@@ -161,7 +161,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     Consume() throws IOException {
       super(ROUND_TRIP);
       createTopicAndSubscription(true);
-      Image.build(this::configure);
+      Image.build();
       FileSystemUtils.copyRecursively(Path.of("topics/invoices"), topicDir);
       jdbc.execute(Files.readString(topicDir.resolve("business-tables.sql")));
       jdbc.execute(

@@ -2,15 +2,9 @@ package io.twinbox.bench;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
-import com.google.pubsub.v1.Subscription;
 import io.twinbox.TwinboxApplication;
-import io.twinbox.config.SettingNames;
-import io.twinbox.files.Folders;
-import io.twinbox.files.TopicFile;
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.bigquery.TestBigQuery;
-import io.twinbox.project.Folder;
-import io.twinbox.serve.Connections;
 import io.twinbox.serve.SampleProject;
 import io.twinbox.serve.SampleServices;
 import io.twinbox.testing.Patience;
@@ -18,17 +12,14 @@ import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the command serve with three topics and four consumers, using the JVM options of a
- * container with 1 GiB. The argument is the number of messages per round, or "folders" to compare 7
- * folders with 70, or "archive" and the path of bin/twinbox to compare it with the image's options.
+ * container with 1 GiB. The argument is the number of messages per round.
  */
 public final class ServeBenchmark {
 
@@ -46,15 +37,7 @@ public final class ServeBenchmark {
   private ServeBenchmark() throws IOException {}
 
   public static void main(String[] arguments) throws Exception {
-    if (List.of(arguments).contains("folders")) {
-      System.setProperty("local-postgres.connections", "300");
-      new ServeBenchmark().measureCopies(1);
-      new ServeBenchmark().measureCopies(10);
-    } else if (List.of(arguments).contains("archive")) {
-      new ServeBenchmark().compareWithImage(Path.of(arguments[1]).toRealPath());
-    } else {
-      new ServeBenchmark().run(arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20_000);
-    }
+    new ServeBenchmark().run(arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20_000);
     System.exit(0);
   }
 
@@ -66,29 +49,13 @@ public final class ServeBenchmark {
         .ready();
   }
 
-  private void compareWithImage(Path launcher) {
-    String root = project.root().toString();
-    String jar = launcher.resolve("../../libexec/twinbox-dev.jar").normalize().toString();
-    try (TwinboxProcess archive =
-            TwinboxProcess.java("archive")
-                .through("sh", "-c", "exec \"$0\" serve \"$1\"", launcher.toString(), root)
-                .with(together.variables)
-                .with("JAVA_HOME", System.getProperty("java.home"), "JAVA_TOOL_OPTIONS", "-Xmx614m")
-                .start()
-                .ready();
-        TwinboxProcess image =
-            Pod.ofJar("serve", jar, "serve", root).with(separate.variables).start().ready()) {
-      compare("the archive", "the image's options", 20_000, 6);
-    }
-  }
-
-  private void compare(String one, String other, int messages, int warmUps) {
-    for (int round = 1 - warmUps; round <= ROUNDS; round++) {
-      double ofOne = drain(together, messages);
-      double ofOther = drain(separate, messages);
+  private void compare(int messages) {
+    for (int round = 1 - WARM_UP_ROUNDS; round <= ROUNDS; round++) {
+      double ofServe = drain(together, messages);
+      double ofPod = drain(separate, messages);
       System.out.printf(
-          "%s: %s %,.0f/s, %s %,.0f/s (%.2f)%n",
-          round < 1 ? "Warm-up" : "Round " + round, one, ofOne, other, ofOther, ofOne / ofOther);
+          "%s: serve %,.0f/s, pod %,.0f/s (%.2f)%n",
+          round < 1 ? "Warm-up" : "Round " + round, ofServe, ofPod, ofServe / ofPod);
     }
   }
 
@@ -124,75 +91,6 @@ public final class ServeBenchmark {
     }
   }
 
-  /** Serves several copies of the project under different names, with the fewest connections. */
-  private void measureCopies(int copies) throws Exception {
-    Path root = Files.createTempDirectory("copies");
-    for (int copy = 0; copy < copies; copy++) {
-      addCopy(root, copy);
-    }
-    int connections = Connections.needed(root, List.of());
-    try (TestBigQuery bigQuery = TestBigQuery.start("promises")) {
-      for (int copy = 0; copy < copies; copy++) {
-        bigQuery.createTable("billing", "invoices_" + copy, TopicFile.read(InvoicesSample.SCHEMA));
-      }
-      together.variables.put("BIGQUERY_EMULATOR_HOST", bigQuery.url());
-      long start = System.nanoTime();
-      try (TwinboxProcess service =
-          Pod.java(
-                  "serve",
-                  "target/classes",
-                  TwinboxApplication.class,
-                  "serve",
-                  root.toString(),
-                  "--connections=" + connections)
-              .with("_JAVA_OPTIONS", copies == 1 ? "-Xmx614m" : "-Xmx1228m")
-              .with(together.variables)
-              .start()) {
-        Patience.whileAProcessStarts()
-            .atMost(Duration.ofMinutes(10))
-            .until(() -> !service.isAlive() || service.output().contains("The console is at"));
-        double seconds = (System.nanoTime() - start) / 1e9;
-        together.jdbc.queryForList(
-            "SELECT outbox_put('orders_' || n % ?, jsonb_build_object('n', n)) FROM generate_series(1, ?) AS n",
-            copies, 20 * copies);
-        awaitRows(together, "applied", 60L * copies);
-        System.out.printf(
-            "%d folders: started in %.0f s, needs %d connections, used %d, at most %d MiB%n",
-            7 * copies, seconds, connections, mostConnections, Pod.peakMemory(service.pid()));
-      }
-    }
-  }
-
-  private void addCopy(Path root, int copy) throws IOException {
-    for (Path dir : Folders.in(List.of(project.root()))) {
-      Path target =
-          Files.createDirectories(
-              root.resolve(
-                  project.root().relativize(dir).toString().replaceAll("/\\w+", "$0_" + copy)));
-      for (Path file : Folders.list(dir, "*.*")) {
-        Files.writeString(
-            target.resolve(file.getFileName()),
-            Files.readString(file)
-                .replaceAll(
-                    "(\\.name|\\.consumer|\\.source)=\\w+|'stock|billing\\.invoices",
-                    "$0_" + copy));
-      }
-      Folder folder = Folder.read(target, Map.of());
-      if (folder.isConsumer()) {
-        together.pubSub.createSubscription(
-            Subscription.newBuilder()
-                .setName("projects/promises/subscriptions/" + folder.subscription())
-                .setTopic("projects/promises/topics/" + folder.topic())
-                .build());
-        together.variables.put(
-            SettingNames.variable(folder.consumer() + ".provider.url"), together.provider.url());
-        together.variables.put(SettingNames.variable(folder.consumer() + ".provider.key"), "key");
-      } else {
-        together.pubSub.createTopic("promises", folder.topic());
-      }
-    }
-  }
-
   private void measureIdle(TwinboxProcess service) throws InterruptedException {
     // Wait until the connection pools have shrunk and JIT compilation has mostly finished.
     TimeUnit.SECONDS.sleep(2 * IDLE_SECONDS);
@@ -220,7 +118,7 @@ public final class ServeBenchmark {
                 project.path("invoices/ledger").toString())
             .start()) {
       pod.ready();
-      compare("serve", "pod", messages, WARM_UP_ROUNDS);
+      compare(messages);
     }
   }
 

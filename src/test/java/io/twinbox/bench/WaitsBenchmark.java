@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Compares how long a developer waits for two unpacked archives, in turns. The arguments are OLD
- * NEW SCENARIO ROUNDS [FOLDERS], and README.md lists the scenarios. The processor time is that of
+ * NEW SCENARIO ROUNDS [CONSUMERS], and README.md lists the scenarios. The processor time is that of
  * the whole Linux machine, so that it includes PostgreSQL.
  */
 public final class WaitsBenchmark {
@@ -58,16 +58,18 @@ public final class WaitsBenchmark {
     }
   }
 
-  /** Writes topics with a query and three consumers each, and a call and two copied routes. */
-  private void writeProject(int folders) throws Exception {
+  /** Writes a topic with a query, and its consumers. There is a call, and two copied routes. */
+  private void writeProject(int consumers) throws Exception {
     for (String command :
         List.of(
             "init --query",
             "add orders mail",
-            "add orders audit",
             "edit-route publish topics/orders",
             "edit-route consume topics/orders/ledger")) {
       new Twinbox(archives.get(0), command, Map.of()).awaitEnd();
+    }
+    for (int n = 3; n <= consumers; n++) {
+      new Twinbox(archives.get(0), "add orders audit" + n, Map.of()).awaitEnd();
     }
     Path topic = project.resolve("topics/orders");
     replace(
@@ -80,19 +82,10 @@ public final class WaitsBenchmark {
     for (Path archive : archives) {
       new Twinbox(archive, "run --help", Map.of()).awaitEnd();
     }
-    // These commands have begun to write the class archives in the background.
-    while (ProcessHandle.allProcesses().anyMatch(it -> it.info().toString().contains(":dump"))) {
+    // These commands have begun to write their caches in the background.
+    while (ProcessHandle.allProcesses()
+        .anyMatch(it -> it.info().toString().matches(".*(:dump|write-aot-cache).*"))) {
       TimeUnit.SECONDS.sleep(1);
-    }
-    try (Stream<Path> files = Files.walk(topic)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        for (int n = 1; n < folders / 4; n++) {
-          Path copy =
-              project.resolve(project.relativize(file).toString().replace("orders", "topic" + n));
-          Files.createDirectories(copy.getParent());
-          Files.writeString(copy, Files.readString(file).replace("orders", "topic" + n));
-        }
-      }
     }
   }
 
@@ -115,7 +108,9 @@ public final class WaitsBenchmark {
         start = Times.now();
         try (Twinbox serve = new Twinbox(archive, "serve --connections=190", variables)) {
           serve.await("The console is at");
-          return start.elapsed();
+          Times times = start.elapsed();
+          System.out.printf("%s: %s%n", archive, memoryOf(serve));
+          return times;
         }
       }
       if (scenario.equals("edit")) {
@@ -151,16 +146,19 @@ public final class WaitsBenchmark {
   private static void printMemory(String when, Twinbox run) throws Exception {
     TimeUnit.SECONDS.sleep(5);
     String pid = String.valueOf(run.process.pid());
-    List<String> status =
-        Files.readAllLines(Path.of("/proc", pid, "status")).stream()
-            .filter(line -> line.matches("(VmHWM|VmRSS|Threads):.*"))
-            .map(line -> line.replaceAll("\\s+", " "))
-            .toList();
+    List<String> status = memoryOf(run);
     String jcmd = System.getProperty("java.home") + "/bin/jcmd";
     Process histogram = new ProcessBuilder(jcmd, pid, "GC.class_histogram").start();
     String total = histogram.inputReader().lines().reduce("", (before, line) -> line);
     long heap = Long.parseLong(total.substring(total.lastIndexOf(' ') + 1));
     System.out.printf("%s: live heap %d MiB, %s%n", when, heap >> 20, status);
+  }
+
+  private static List<String> memoryOf(Twinbox twinbox) throws IOException {
+    return Files.readAllLines(Path.of("/proc/" + twinbox.process.pid(), "status")).stream()
+        .filter(line -> line.matches("(VmHWM|VmRSS|Threads):.*"))
+        .map(line -> line.replaceAll("\\s+", " "))
+        .toList();
   }
 
   private static void replace(Path file, String pattern, String text) throws IOException {
