@@ -158,6 +158,26 @@ class ArchiveIT {
     assertThat(run(0, own + damage + "twinbox serve --help")).startsWith("Usage");
   }
 
+  /** The jars of all releases have the same date. This Java fails, so each cache's lock stays. */
+  @Test
+  void anUpgradeInTheSameFolderGetsANewCache() throws IOException {
+    String upgrade =
+        """
+        mkdir -p same/bin same/libexec
+        cp 'my tools/bin/twinbox' same/bin
+        echo 'echo openjdk full version \\"25\\"; exit 1' >same/bin/java
+        chmod +x same/bin/java
+        for release in 1 2; do
+          echo $release >same/libexec/twinbox-dev.jar
+          touch -t 198002010000 same/libexec/twinbox-dev.jar
+          CI= JAVA_HOME=same XDG_CACHE_HOME=same same/bin/twinbox status >/dev/null || true
+        done
+        ls same/twinbox
+        """;
+
+    assertThat(run(0, upgrade).lines()).hasSize(2).allMatch(it -> it.endsWith(".jsa.lock"));
+  }
+
   @Test
   void onlyAServiceUsesTheOptimisingCompiler() throws IOException {
     String level =
