@@ -64,6 +64,7 @@ class ManualPictures {
       backends = run.backends();
       awaitCount("ledger_entry", 2_000);
       assertThat(reconcile()).isZero();
+      routeDiagram();
       wrongAmounts();
       reports();
       deadLetters();
@@ -71,6 +72,15 @@ class ManualPictures {
     } finally {
       browser.quit();
     }
+  }
+
+  private void routeDiagram() throws IOException {
+    open("camel", 720);
+    click("//button[. = 'Expand all']");
+    click("//button[. = 'apply']");
+    click("//a[. = 'Route Diagram']");
+    see("2000");
+    save("route", browser);
   }
 
   private void wrongAmounts() throws IOException {
