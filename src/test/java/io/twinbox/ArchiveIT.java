@@ -150,6 +150,8 @@ class ArchiveIT {
     String origin =
         "cd /; JDK_JAVA_OPTIONS=-verbose:class twinbox serve --help | grep ' java.sql.SQLException '";
     assertThat(run(0, own + origin)).contains("shared objects file");
+    assertThat(run(0, own + "JAVA_TOOL_OPTIONS=-Xshare:off twinbox serve --help"))
+        .contains("Usage");
     String damage =
         """
         chmod u+w $XDG_CACHE_HOME/twinbox/*
