@@ -81,8 +81,8 @@ final class Url {
     if (!place.isNested()) {
       return FIELD.escape(text);
     }
-    // Twinbox up to 0.6.0 did not encode values in nested templates. Encode as little as possible,
-    // so that a request stays the same if it is retried after an upgrade.
+    // Encode as little as possible in a nested template. Encoding more would change the requests of
+    // open calls when they are repeated.
     return format == Format.FORM
         ? text.replace("%", "%25").replace("&", "%26").replace("+", "%2B")
         : NESTED_FIELD.escape(text);
