@@ -49,7 +49,7 @@ resource "google_sql_database_instance" "this" {
   project             = var.project
   region              = var.region
   name                = var.name
-  database_version    = "POSTGRES_17"
+  database_version    = "POSTGRES_18"
   deletion_protection = true
 
   settings {
@@ -88,7 +88,8 @@ resource "google_sql_database_instance" "this" {
   lifecycle {
     prevent_destroy = true
     # The disk grows by itself, and Terraform would replace the instance to shrink it.
-    ignore_changes = [settings[0].disk_size]
+    # An existing instance keeps its version of PostgreSQL until you upgrade it yourself.
+    ignore_changes = [settings[0].disk_size, database_version]
   }
 }
 

@@ -275,7 +275,7 @@ final class Loader {
       hint =
           "The PostgreSQL in twinbox-dev.jar lacks it. Name a server that has it, with --dev-server=postgresql://USER@HOST/DATABASE.";
     } else if ("42883".equals(error.getSQLState()) && !server.isShared()) {
-      hint = "If it needs a PostgreSQL after 17, name your own server with --dev-server.";
+      hint = "If it needs a PostgreSQL after 18, name your own server with --dev-server.";
     } else if (step.sql().startsWith("${", Math.max(0, error.getPosition() - 1))) {
       hint = "Give Flyway's placeholder a value before you include the folder: \\set NAME VALUE";
     }

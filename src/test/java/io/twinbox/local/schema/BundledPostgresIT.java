@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the PostgreSQL in twinbox-dev.jar, which is newer than the one that other tests use. */
+/** Tests the PostgreSQL in twinbox-dev.jar, whichever version other tests use. */
 @Tag("slow")
 class BundledPostgresIT extends ProjectWithSchema {
 
@@ -22,14 +22,14 @@ class BundledPostgresIT extends ProjectWithSchema {
   }
 
   @Test
-  void theBundledPostgresIsVersion17AndStartsDespiteAnUnknownLocale() throws IOException {
+  void theBundledPostgresIsVersion18AndStartsDespiteAnUnknownLocale() throws IOException {
     tables(
         """
         CREATE TABLE line (
           item    text UNIQUE NULLS NOT DISTINCT,
           version int DEFAULT CAST(current_setting('server_version_num') AS int) / 10000)
         """);
-    expect("line: [{version: 17}]");
+    expect("line: [{version: 18}]");
     assertThat(test(0, "LC_ALL", "", "LC_CTYPE", "UTF-8")).contains("1 passed");
   }
 

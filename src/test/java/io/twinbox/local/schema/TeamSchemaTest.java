@@ -203,7 +203,7 @@ class TeamSchemaTest extends ProjectWithSchema {
         "\\ir business-tables.sql | business-tables.sql:2: business-tables.sql includes itself",
         "\\ir . | has no migrations with Flyway's names",
         "SELECT 1 \\gset | business-tables.sql:2: psql's command \\gset is not supported",
-        "SELECT uuidv7() | does not exist. If it needs a PostgreSQL after 17",
+        "SELECT uuidv9() | does not exist. If it needs a PostgreSQL after 18",
         "CREATE EXTENSION postgis | Name a server that has it, with --dev-server"
       })
   void aSchemaErrorIsReportedWithItsFileAndLine(String sql, String message) throws IOException {
