@@ -9,6 +9,16 @@ SELECT c.oid,
         WHERE oid = coalesce(pg_partition_root(c.oid), (SELECT min(inhparent) FROM pg_inherits WHERE inhrelid = c.oid), c.oid)) AS family,
        relkind = 'v' AS is_view,
        ARRAY(SELECT CAST(attname AS text) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 ORDER BY attnum) AS columns,
+       -- An update can change these without naming them. A trigger is assumed to leave the primary key alone.
+       ARRAY(SELECT CAST(attnum AS int)
+             FROM pg_attribute
+             WHERE attrelid = c.oid AND attnum > 0
+               AND (attgenerated <> ''
+                    OR NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND attnum = ANY (indkey))
+                       -- 19 stands for BEFORE UPDATE FOR EACH ROW.
+                       AND EXISTS (SELECT FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid
+                                   WHERE tgrelid = c.oid AND tgtype & 19 = 19
+                                     AND strpos(lower(prosrc || encode(tgargs, 'escape')), lower(attname)) > 0))) AS derived_columns,
        ARRAY(SELECT array_to_string((CAST(indkey AS int2[]))[:indnkeyatts - 1], ' ')
              FROM pg_index
              WHERE indrelid = c.oid AND indisunique AND indisvalid AND indpred IS NULL) AS unique_keys,

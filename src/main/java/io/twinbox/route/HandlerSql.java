@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.springframework.jdbc.UncategorizedSQLException;
 
 /** A consumer's statements as PostgreSQL reads them, and what the rules say about them. */
@@ -61,6 +62,9 @@ public final class HandlerSql {
         concurrency.add(
             it.place(),
             model(it),
+            it.placeholders().all().stream()
+                .map(value -> Objects.toString(value.name(), it.place() + value.start()))
+                .toList(),
             it.noRows() == Statement.NoRows.FAIL && !RowCounts.hasWaiver(it.text()),
             catalog));
     return concurrency;

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -128,6 +129,7 @@ class CheckedUpdatesTest {
           nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, n FROM a UNION SELECT 3, 3
           nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) SELECT * FROM a WHERE n > 5
           nothing shows     | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) DELETE FROM t USING a
+          nothing shows     | false | WITH a AS (INSERT INTO t SELECT 2, 2 WHERE (SELECT true FROM t WHERE id = 3)) UPDATE t SET n = 1
           covers all writes | true  | WITH a AS (UPDATE t SET n = 1) INSERT INTO t SELECT 2, 2 FROM t
                             | true  | WITH a AS (UPDATE t SET n = 1) SELECT 1
                             | false | WITH a AS (UPDATE t SET n = 1 RETURNING n) INSERT INTO t SELECT 2, a.n FROM t, a
@@ -149,6 +151,21 @@ class CheckedUpdatesTest {
           .as("if its table appears only after the start")
           .hasMessageContaining(problem);
     }
+  }
+
+  @Test
+  void returningOldGivesTheValueFromBeforeTheUpdate(@TempDir Path dir) {
+    assumeTrue(
+        new JdbcTemplate(database).queryForObject("SHOW server_version_num", Integer.class)
+            >= 180_000);
+    String step = "- to: 'sql:UPDATE t SET n = :#n RETURNING %s.n - 1'";
+
+    handlers.load(dir, step.formatted("old"));
+    assertThat(handlers.run(Collections.singletonMap("n", null), Map.of()).getException()).isNull();
+
+    handlers.load(dir, step.formatted("new"));
+    assertThat(handlers.run(Collections.singletonMap("n", null), Map.of()).getException())
+        .hasStackTraceContaining("is null");
   }
 
   @Test

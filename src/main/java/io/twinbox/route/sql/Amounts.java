@@ -50,8 +50,8 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
         if (longest(values.get(i), types.uses(i).isTrimmed()) > cut.length()) {
           throw rejected(
               i,
-              "would be cut, because it is cast to %s. Cast it to text. Only if cutting is meant, write left(%s, %d)"
-                  .formatted(cut.type(), single(i), cut.length()));
+              "would be cut, because it is cast to %s. Cast it to text. Only if cutting is meant, write %s"
+                  .formatted(cut.type(), forEach(i, "left(%s, " + cut.length() + ")")));
         }
       }
       if (values.get(i) != null && harm(values, i) == Harm.NOT_IN) {
@@ -146,8 +146,8 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
             "would be rounded, because it is stored as %s. Widen that type. Only if rounding is meant, write %s"
                 .formatted(
                     limit.type(),
-                    (decimals == null ? "CAST(%s AS real)" : "round(%s, " + decimals + ")")
-                        .formatted(single(i))));
+                    forEach(
+                        i, decimals == null ? "CAST(%s AS real)" : "round(%s, " + decimals + ")")));
       }
     }
   }
@@ -172,9 +172,9 @@ record Amounts(SqlParameters statement, ParameterTypes types, Connection databas
             .formatted(written, problem.replace("%s", written.replace("#in:", "#"))));
   }
 
-  /** Returns how advice refers to a single value, because round and left take no array. */
-  private String single(int i) {
-    return isList(i) ? "each element of unnest(%s)" : "%s";
+  /** Applies advice to each element of a list, because round and left take no array. */
+  private String forEach(int i, String call) {
+    return isList(i) ? call.formatted("element") + " for each element of unnest(%s)" : call;
   }
 
   private IllegalArgumentException nullInCalculation(int i, Object value) {

@@ -46,11 +46,18 @@ final class Assumption {
             // A comparison may be meant to filter a list, but not to drop all rows.
             case FUNCTION -> nulls(value) == Nulls.SOME_ROWS ? Truth.NULL : Truth.UNKNOWN;
             case IS_NULL -> isNull(inputs.getFirst()) ? Truth.TRUE : Truth.UNKNOWN;
-            case ONE_OF, IF -> inputs.size() == 1 ? truth(inputs.getFirst()) : Truth.UNKNOWN;
+            case ONE_OF, IF ->
+                inputs.size() == 1 && !mayLackRow(value) ? truth(inputs.getFirst()) : Truth.UNKNOWN;
             default -> Truth.UNKNOWN;
           });
     }
     return truths.get(value);
+  }
+
+  private boolean mayLackRow(Value value) {
+    return value.kind == Value.Kind.ONE_OF
+        && value.condition != null
+        && truth(value.condition) != Truth.TRUE;
   }
 
   /** Returns the inputs that a choice can still choose. */

@@ -68,6 +68,7 @@ public final class Catalog {
    *
    * @param oid 0 if there is no permanent table of this name
    * @param family the table's own name, or that of the table of which it is a partition
+   * @param derivedColumns the numbers of its generated columns, and of those that a trigger may set
    * @param lockName its name in a LOCK statement, or null if LOCK cannot protect its readers
    * @param mayExclude whether the user may lock other writers out
    */
@@ -77,6 +78,7 @@ public final class Catalog {
       String family,
       boolean isView,
       List<String> columns,
+      Set<Integer> derivedColumns,
       List<Set<Integer>> uniqueKeys,
       String lockName,
       boolean mayExclude) {}
@@ -135,6 +137,7 @@ public final class Catalog {
                 row.getString("family"),
                 row.getBoolean("is_view"),
                 List.of((String[]) row.getArray("columns").getArray()),
+                Set.of((Integer[]) row.getArray("derived_columns").getArray()),
                 Stream.of((String[]) row.getArray("unique_keys").getArray())
                     .map(key ->
                         Splitter.on(' ').splitToStream(key).map(Integer::valueOf).collect(toSet()))
@@ -144,7 +147,7 @@ public final class Catalog {
     String written = String.valueOf(name.name());
     return query("table", table, name.oid(), name.schema(), name.name()).stream()
         .findAny()
-        .orElse(new Table(0, written, written, false, List.of(), List.of(), null, false));
+        .orElse(new Table(0, written, written, false, List.of(), Set.of(), List.of(), null, false));
   }
 
   /**
@@ -162,7 +165,8 @@ public final class Catalog {
         (row, _) -> Map.entry(row.getLong(1), Action.valueOf(row.getString(2)));
     for (Map.Entry<Long, Action> child : query("cascades", cascade, arguments)) {
       effects.accesses.add(
-          new Access(child.getValue(), table(Name.of(child.getKey())), null, Access.ANY_COLUMN));
+          new Access(
+              child.getValue(), table(Name.of(child.getKey())), null, Access.ANY_COLUMN, Map.of()));
     }
     return effects;
   }

@@ -7,8 +7,11 @@ import io.twinbox.route.sql.tree.Effects.Search;
 import io.twinbox.route.sql.tree.SqlModel.Code;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,8 +35,29 @@ public final class Concurrency {
    * One use of a table, and who makes it.
    *
    * @param failsWithoutRow whether the message fails if the search finds no row
+   * @param names returns the names of the parameters that a value is made of
    */
-  private record Use(String who, Code code, Access access, boolean failsWithoutRow) {
+  private record Use(
+      String who,
+      Code code,
+      Access access,
+      boolean failsWithoutRow,
+      Function<Value, Set<String>> names) {
+
+    /** Returns whether this inserts the row that the other searches for by a unique key. */
+    boolean insertsRowOf(Use search) {
+      Map<Integer, Value> wanted = search.access.search().fixed();
+      return table().uniqueKeys().stream()
+          .filter(wanted.keySet()::containsAll)
+          .anyMatch(key ->
+              key.stream()
+                  .allMatch(column -> {
+                    Set<String> given =
+                        names.apply(access.inserted().getOrDefault(column, Value.unknown()));
+                    Set<String> searched = search.names.apply(wanted.get(column));
+                    return searched.isEmpty() ? given.isEmpty() : given.containsAll(searched);
+                  }));
+    }
 
     boolean isDirect() {
       return code.routine() == null;
@@ -61,9 +85,11 @@ public final class Concurrency {
   /**
    * Adds one of the handler's steps. They must come in the order of the route.
    *
+   * @param names the names of its parameters, in the order of the model's
    * @param mustChangeRows whether the step fails if one of its updates finds no row
    */
-  public void add(String place, SqlModel model, boolean mustChangeRows, Catalog catalog) {
+  public void add(
+      String place, SqlModel model, List<String> names, boolean mustChangeRows, Catalog catalog) {
     for (Code code : model.reach(catalog)) {
       boolean isDirect = code.routine() == null;
       String who =
@@ -79,7 +105,11 @@ public final class Concurrency {
         named.add(access.table());
         Use use =
             new Use(
-                who, code, access, mustChangeRows && isDirect && access.action() == Action.UPDATE);
+                who,
+                code,
+                access,
+                mustChangeRows && isDirect && access.action() == Action.UPDATE,
+                value -> model.namesIn(value, names));
         if (access.table().isView()) {
           addUnknown(use.says("uses the view %s, whose tables are unknown"));
         }
@@ -142,13 +172,25 @@ public final class Concurrency {
   }
 
   /**
-   * Returns whether a search for one row is safe from another message's write. An earlier insert
-   * has waited for that row. And if an update skips the row, that is as if it had come first.
+   * Returns whether a search for one row is safe from another message's write. An earlier insert of
+   * the same key has waited for that row. And if an update skips the row, that is as if it had come
+   * first.
    */
   private boolean isSafe(Use search, Use write) {
     return search.access().searchesByKey()
         && (write.equals(search)
-            || (write.action().inserts() && uses.indexOf(write) < uses.indexOf(search)));
+            || (write.action().inserts()
+                && isEarlier(write, search)
+                && any(
+                    search,
+                    it ->
+                        it.action() == write.action()
+                            && isEarlier(it, search)
+                            && it.insertsRowOf(search))));
+  }
+
+  private boolean isEarlier(Use one, Use other) {
+    return uses.indexOf(one) < uses.indexOf(other);
   }
 
   private boolean any(Use ofTable, Predicate<Use> test) {

@@ -1,11 +1,13 @@
 package io.twinbox.route.sql.tree;
 
+import com.google.common.collect.Sets;
 import io.twinbox.route.sql.tree.Catalog.Routine;
 import io.twinbox.route.sql.tree.Catalog.Table;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** What a statement or a function reads, writes, locks and calls. */
@@ -47,22 +49,34 @@ final class Effects {
    * How a statement finds the rows that it locks, updates or deletes.
    *
    * @param filters the numbers of the columns on which that depends
-   * @param fixed those of them that have to equal a given value
+   * @param fixed those of them that have to equal a given value, with that value
    */
-  record Search(Set<Integer> filters, Set<Integer> fixed) {}
+  record Search(Set<Integer> filters, Map<Integer, Value> fixed) {}
 
   /**
    * One use of a table.
    *
    * @param search null unless the statement searches for rows to lock, update or delete
    * @param updated the numbers of the columns that it updates, or {@link #ANY_COLUMN}
+   * @param inserted the values of a new row's columns, as far as a tree shows them
    */
-  record Access(Action action, Table table, Search search, Set<Integer> updated) {
+  record Access(
+      Action action,
+      Table table,
+      Search search,
+      Set<Integer> updated,
+      Map<Integer, Value> inserted) {
 
     static final Set<Integer> ANY_COLUMN = Set.of(0);
 
+    Access {
+      if (!updated.isEmpty() && !updated.equals(ANY_COLUMN)) {
+        updated = Sets.union(updated, table.derivedColumns());
+      }
+    }
+
     boolean searchesByKey() {
-      return table.uniqueKeys().stream().anyMatch(search.fixed()::containsAll);
+      return table.uniqueKeys().stream().anyMatch(search.fixed().keySet()::containsAll);
     }
 
     boolean updatesAnyOf(Set<Integer> columns) {

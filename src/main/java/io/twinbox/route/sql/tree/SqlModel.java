@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLWarning;
@@ -141,6 +143,27 @@ public final class SqlModel {
 
   public Uses uses(int parameter) {
     return Uses.of(parameters.get(parameter));
+  }
+
+  /** Returns the names of the parameters on which a value depends. */
+  Set<String> namesIn(Value value, List<String> names) {
+    Set<Value> sources = value.sources();
+    return IntStream.range(0, Math.min(names.size(), parameters.size()))
+        .filter(i -> sources.contains(parameters.get(i)))
+        .mapToObj(names::get)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns whether the SQL calls a function that PostgreSQL allows to write. */
+  public boolean callsVolatileFunction() {
+    return statements.stream()
+        .flatMap(it -> it.effects().calls.stream())
+        .anyMatch(it -> !it.isStable());
+  }
+
+  /** Judges SQL by its words, which needs no database. See {@link Words#isLookup}. */
+  public static boolean isLookup(String sql, boolean mayCall) {
+    return Words.statements(sql).stream().allMatch(it -> it.isLookup(mayCall));
   }
 
   /** Returns the statements' own effects, followed by those of everything that they set off. */

@@ -8,6 +8,7 @@ import static io.twinbox.route.sql.tree.TreeReader.SELECT;
 import static io.twinbox.route.sql.tree.TreeReader.UPDATE;
 import static java.util.stream.Collectors.toSet;
 
+import com.google.common.collect.Maps;
 import io.twinbox.route.sql.tree.Analysis.Query;
 import io.twinbox.route.sql.tree.Catalog.Name;
 import io.twinbox.route.sql.tree.Effects.Access;
@@ -15,6 +16,7 @@ import io.twinbox.route.sql.tree.Effects.Action;
 import io.twinbox.route.sql.tree.Effects.Search;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -140,32 +142,43 @@ final class TableReader {
         add(Action.UPDATE, table, search, TreeReader.assignments(write));
       } else if (write.is("commandType", DELETE)) {
         add(Action.DELETE, table, search, List.of());
-      } else if (write.has("onConflict")) {
-        Node conflict = write.node("onConflict");
-        boolean updates = conflict.is("action", CONFLICT_UPDATES);
-        add(
-            updates ? Action.INSERT_OR_UPDATE : Action.INSERT_OR_SKIP,
-            table,
-            null,
-            conflict.nodes("onConflictSet"));
       } else if (write.is("commandType", INSERT)) {
-        add(Action.INSERT, table, null, List.of());
+        readInsert(write, table);
       }
     }
   }
 
+  private void readInsert(Node insert, Node table) {
+    Map<Integer, Value> row = new HashMap<>();
+    insert
+        .nodes("targetList")
+        .forEach(entry -> row.put(entry.number("resno"), values.value(entry)));
+    Action action = Action.INSERT;
+    List<Node> updates = List.of();
+    for (Node conflict : insert.nodes("onConflict")) {
+      action =
+          conflict.is("action", CONFLICT_UPDATES) ? Action.INSERT_OR_UPDATE : Action.INSERT_OR_SKIP;
+      updates = conflict.nodes("onConflictSet");
+    }
+    effects.accesses.add(new Access(action, tableOf(table), null, columnsOf(updates), row));
+  }
+
   private void add(Action action, Node table, Search search, List<Node> assignments) {
     effects.accesses.add(
-        new Access(
-            action,
-            catalog.table(Name.of(table.oid("relid"))),
-            search,
-            assignments.stream().map(entry -> entry.number("resno")).collect(toSet())));
+        new Access(action, tableOf(table), search, columnsOf(assignments), Map.of()));
+  }
+
+  private Catalog.Table tableOf(Node table) {
+    return catalog.table(Name.of(table.oid("relid")));
+  }
+
+  private static Set<Integer> columnsOf(List<Node> assignments) {
+    return assignments.stream().map(entry -> entry.number("resno")).collect(toSet());
   }
 
   private Search search(Node query, Node table) {
     Map<Integer, Value> columns = values.columnsOf(table);
-    Set<Value> fixed = new HashSet<>();
+    Map<Value, Value> fixed = new HashMap<>();
     Stream.of(query.nodes("jointree", "mergeJoinCondition"), query.node("jointree").nodes("quals"))
         .flatMap(List::stream)
         .flatMap(condition -> terms(values.value(condition)))
@@ -173,11 +186,13 @@ final class TableReader {
         .forEach(term -> {
           for (int side = 0; side < 2; side++) {
             if (Collections.disjoint(term.inputs.get(1 - side).sources(), columns.values())) {
-              fixed.add(term.inputs.get(side));
+              fixed.put(term.inputs.get(side), term.inputs.get(1 - side));
             }
           }
         });
-    return new Search(numbersOf(columns, filters), numbersOf(columns, fixed));
+    return new Search(
+        numbersOf(columns, filters),
+        Maps.toMap(numbersOf(columns, fixed.keySet()), it -> fixed.get(columns.get(it))));
   }
 
   private static Stream<Value> terms(Value condition) {

@@ -32,6 +32,7 @@ final class TreeReader {
   private static final int IMPLICIT_CAST = 2;
   private static final int SCALAR_SUBQUERY = 4;
   private static final int BOOLEAN = 16;
+  private static final int RETURNING_OLD = 1;
 
   /** The statement's parameters by their numbers, which begin at 1. */
   final Map<Integer, Value> parameters = new HashMap<>();
@@ -211,7 +212,9 @@ final class TreeReader {
   /** Returns the condition under which the entries of a target list are computed. */
   private Value conditionOfList(Node owner) {
     List<Node> conditions = new ArrayList<>(owner.nodes("onConflictWhere", "qual", "aggfilter"));
-    conditions.add(owner.enclosing("QUERY", 0).node("jointree"));
+    // An aggregate inside a subquery can add up the rows of an outer query.
+    int levelsUp = owner.has("agglevelsup") ? owner.number("agglevelsup") : 0;
+    conditions.add(owner.enclosing("QUERY", levelsUp).node("jointree"));
     Value condition = of(AND, conditions);
     List<Node> actions =
         owner.tag.equals("MERGEACTION") ? owner.parent.nodes(owner.field) : List.of();
@@ -253,6 +256,7 @@ final class TreeReader {
       return entries(query.nodes("targetList"), number);
     }
     if (query.is("resultRelation", table)
+        && !variable.is("varreturningtype", RETURNING_OLD)
         && variable.withAncestors().anyMatch(query.nodes("returningList")::contains)) {
       return entries(assignments(query), number);
     }
@@ -318,7 +322,7 @@ final class TreeReader {
               : Value.unknown(test);
       case 2 ->
           Value.of(AND, hasRows, isOperator(link.node("testexpr"), "=") ? of(IN, compared) : test);
-      case SCALAR_SUBQUERY -> column(query, 1);
+      case SCALAR_SUBQUERY -> column(query, 1).onlyIf(hasRows);
       case 6 -> Value.of(Kind.ARRAY, column(query, 1));
       default -> Value.unknown(test);
     };

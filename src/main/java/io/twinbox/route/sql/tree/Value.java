@@ -85,6 +85,13 @@ final class Value {
     return choice;
   }
 
+  /** Returns this value as the result of a subquery, which is null without a row. */
+  Value onlyIf(Value hasRows) {
+    Value result = of(Kind.ONE_OF, this);
+    result.condition = hasRows;
+    return result;
+  }
+
   Value asResult() {
     isResult = true;
     return this;

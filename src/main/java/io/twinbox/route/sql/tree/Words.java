@@ -2,6 +2,7 @@ package io.twinbox.route.sql.tree;
 
 import static java.util.stream.Collectors.toSet;
 
+import com.google.common.collect.Maps;
 import io.twinbox.files.SqlText;
 import io.twinbox.route.sql.tree.Analysis.Query;
 import io.twinbox.route.sql.tree.Catalog.Name;
@@ -90,6 +91,19 @@ record Words(String sql, List<Word> words) {
 
   boolean mayChangeRows() {
     return has("insert") || has("merge") || find("update").anyMatch(i -> !isLockingClause(i));
+  }
+
+  /**
+   * Returns whether this seems to read tables, and to do nothing else.
+   *
+   * @param mayCall whether it may have brackets, and thus call a function that writes
+   */
+  boolean isLookup(boolean mayCall) {
+    return query("").command().equals("SELECT")
+        && has("from")
+        && !mayChangeRows()
+        && !has("delete")
+        && (mayCall || !has("("));
   }
 
   private boolean isLockingClause(int i) {
@@ -195,12 +209,16 @@ record Words(String sql, List<Word> words) {
                 get(i + 1).equals("=")
                     && words.get(i).depth() == words.get(where).depth()
                     && !has("or"));
-    Search search = new Search(columns(table, IntStream.range(where, end)), columns(table, fixed));
+    Search search =
+        new Search(
+            columns(table, IntStream.range(where, end)),
+            Maps.toMap(columns(table, fixed), _ -> Value.unknown()));
     return new Access(
         action,
         table,
         action.writes() && !action.inserts() ? search : null,
-        action == Action.UPDATE ? columns(table, assigned()) : Access.ANY_COLUMN);
+        action == Action.UPDATE ? columns(table, assigned()) : Access.ANY_COLUMN,
+        Map.of());
   }
 
   /** Returns the words that may be on the left side of an assignment, as in SET (a, b) = …. */

@@ -19,6 +19,9 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AutoClose;
@@ -63,7 +66,11 @@ class ConcurrencyTest {
         CREATE TABLE parent (id int PRIMARY KEY, n int);
         CREATE TABLE child (id int REFERENCES parent ON DELETE CASCADE, n int);
         CREATE TRIGGER fire AFTER INSERT OR DELETE OR UPDATE OF n ON child FOR EACH ROW EXECUTE FUNCTION fire();
-        CREATE VIEW children AS TABLE child
+        CREATE VIEW children AS TABLE child;
+        CREATE TABLE card (id int PRIMARY KEY, balance int, fees int, is_empty bool GENERATED ALWAYS AS (balance = 0) STORED);
+        CREATE TABLE loan (id int PRIMARY KEY, balance int, fees int, owner int, is_paid bool);
+        CREATE FUNCTION derive() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN new.is_paid := new.balance = new.id; RETURN new; END';
+        CREATE TRIGGER derive BEFORE UPDATE ON loan FOR EACH ROW EXECUTE FUNCTION derive()
         """);
     session = database.getConnection();
   }
@@ -72,9 +79,11 @@ class ConcurrencyTest {
     assumeTrue(!handler.contains("MERGE") || session.getMetaData().getDatabaseMajorVersion() >= 15);
     Concurrency concurrency = new Concurrency();
     Catalog catalog = new Catalog(session);
-    SqlModel model = new SqlModel(handler, Map.of(), catalog);
+    Matcher parameter = Pattern.compile("\\?\\w*").matcher(handler);
+    List<String> names = parameter.results().map(MatchResult::group).toList();
+    SqlModel model = new SqlModel(parameter.replaceAll("?"), Map.of(), catalog);
     assertThat(model.hasAllTrees()).as(handler).isEqualTo(!handler.contains("TEMP"));
-    concurrency.add("book.sql", model, !handler.contains("allowNoRows"), catalog);
+    concurrency.add("book.sql", model, names, !handler.contains("allowNoRows"), catalog);
     return concurrency.choose().mode();
   }
 
@@ -89,6 +98,7 @@ class ConcurrencyTest {
         "UPDATE funds SET balance = 0; INSERT INTO account VALUES (?)",
         "MERGE INTO account USING (SELECT 1 AS k) AS s ON id = k WHEN NOT MATCHED THEN INSERT VALUES (1)",
         "SELECT is_free(id) FROM account",
+        "SELECT (SELECT price FROM \"order\" WHERE id <= sum(a.balance) LIMIT 1) FROM account AS a GROUP BY owner",
         "CREATE TEMP TABLE x (id int); INSERT INTO x SELECT id FROM unnest(ARRAY[1]) AS u, account"
       })
   void aHandlerThatReadsATableAndTakesNoLockIsSerializable(String handler) throws SQLException {
@@ -109,6 +119,9 @@ class ConcurrencyTest {
         "SELECT FROM account WHERE id = ? AND is_open FOR NO KEY UPDATE; UPDATE account SET balance = 0",
         "SELECT price FROM funds JOIN \"order\" USING (id) FOR UPDATE OF funds; UPDATE account SET balance = 1",
         "INSERT INTO account VALUES (1) ON CONFLICT DO NOTHING; SELECT FROM account WHERE id = 1 FOR UPDATE",
+        "INSERT INTO account VALUES (?a), (?b) ON CONFLICT DO NOTHING; SELECT FROM account WHERE id = ?b FOR UPDATE",
+        "INSERT INTO account VALUES (?a) ON CONFLICT DO NOTHING; INSERT INTO account VALUES (?b) ON CONFLICT DO NOTHING; SELECT FROM account WHERE id = ?a FOR UPDATE",
+        "SELECT balance FROM loan WHERE id = ? FOR UPDATE; UPDATE loan SET balance = ? WHERE owner = ?",
         "SELECT pg_advisory_xact_lock(1); INSERT INTO audit SELECT price FROM \"order\"",
         "CREATE TEMP TABLE x (id int); INSERT INTO audit SELECT id FROM x"
       })
@@ -134,6 +147,9 @@ class ConcurrencyTest {
         "SELECT FROM account WHERE id = 1 AND balance > 0 FOR UPDATE; UPDATE account SET balance = 1 WHERE id = 1",
         "UPDATE account SET owner = 1 WHERE id = 1 AND balance > 0; UPDATE account SET balance = 1 WHERE id = 1 -- allowNoRows",
         "UPDATE account SET owner = 1 WHERE id = 1; INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = 1 -- allowNoRows",
+        "INSERT INTO account VALUES (?a) ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = ?b -- allowNoRows",
+        "UPDATE card SET balance = ? WHERE id = ?; UPDATE card SET fees = fees + 1 WHERE is_empty",
+        "UPDATE loan SET balance = ? WHERE id = ?; UPDATE loan SET fees = fees + 1 WHERE is_paid",
         "INSERT INTO room VALUES (1); INSERT INTO audit VALUES (1)"
       })
   void anyOtherHandlerRunsOneMessageAtATime(String handler) throws SQLException {
