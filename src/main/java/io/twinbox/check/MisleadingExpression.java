@@ -159,7 +159,7 @@ final class MisleadingExpression implements Rule.Waivable {
           "in this function, a space after a comma becomes a part of the next value",
           "Leave out the spaces: ${replace('-','',${body[id]})}.");
     }
-    if (part instanceof Expr.Setting setting && !setting.fallback().reads().isEmpty()) {
+    if (part instanceof Expr.Setting setting && !(setting.fallback() instanceof Expr.Text)) {
       place.add(
           "a setting's default is not evaluated, so the result would be its text",
           "Write ${properties:NAME:} ?: ${body[name]}.");

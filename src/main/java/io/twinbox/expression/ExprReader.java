@@ -63,6 +63,15 @@ public final class ExprReader {
       Pattern.compile(
           "(?:mandatory(?=BodyAs))?((?i:body)|header|variable|exchangeProperty)s?(As)?");
 
+  /** The functions that search the body, unless their first argument names another input. */
+  private static final List<String> QUERIES = List.of("jq", "jsonpath", "simpleJsonpath", "xpath");
+
+  /** Matches an input without braces. That of a date can be followed by an offset and a format. */
+  private static final Pattern INPUT =
+      Pattern.compile("\\s*(header|variable|exchangeProperty|property)[:.](.*?)(?=[+-]\\d|:|$)");
+
+  private static final Read IMPLIED_BODY = new Read("", "body", new Text(""), List.of());
+
   private ExprReader() {}
 
   /** Returns where the function ends that begins at this position, or -1 if none begins there. */
@@ -201,12 +210,27 @@ public final class ExprReader {
     } else if (name.contains("$")) {
       arguments.add(template(name));
     } else if (name.startsWith("body") || name.endsWith("Body")) {
-      arguments.add(new Read("", "body", new Text(""), List.of()));
+      arguments.add(IMPLIED_BODY);
     }
     if (name.equals("iif") && !arguments.isEmpty()) {
       arguments.set(0, condition(arguments.getFirst().source(), false));
+    } else if ((QUERIES.contains(name) || name.startsWith("date")) && !arguments.isEmpty()) {
+      addInput(arguments, QUERIES.contains(name));
     }
     return new Call(source, name, List.copyOf(arguments), path(tail.substring(end)));
+  }
+
+  private static void addInput(List<Expr> arguments, boolean impliesBody) {
+    String first = arguments.getFirst().source();
+    Matcher input = INPUT.matcher(mask(first));
+    if (input.lookingAt()) {
+      String scope = input.group(1).replace("property", "exchangeProperty");
+      Expr name = template(first.substring(input.start(2), input.end()));
+      arguments.set(0, template(first.substring(input.end())));
+      arguments.addFirst(new Read(first.substring(0, input.end()), scope, name, List.of()));
+    } else if (impliesBody) {
+      arguments.add(IMPLIED_BODY);
+    }
   }
 
   private static Read read(String source, String scope, boolean converts, String tail) {

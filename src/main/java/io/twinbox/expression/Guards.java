@@ -40,7 +40,11 @@ final class Guards {
     boolean isValue =
         !(value instanceof Text || value instanceof Sequence)
             && !(value instanceof Operation && "isSet".equals(function));
-    if (function != null && isValue && (!value.reads().isEmpty() || value.has("exchange"))) {
+    boolean isUnknown = !value.reads().isEmpty() || value.has("exchange");
+    // A setting may be 0 too, but only other values can put a stranger's text into a name.
+    if (function != null
+        && isValue
+        && (isUnknown || (value instanceof Setting) == function.equals("isSet"))) {
       return "${%s(%s)}".formatted(function, guard(value, null));
     }
     StringBuilder text = new StringBuilder();

@@ -154,6 +154,14 @@ class ExpressionCheckTest {
   }
 
   @Test
+  void aSettingThatIsAConditionByItselfFailsIfItIsZero() {
+    assertThat(check("filter: {simple: '${properties:dry-run:0}', steps: [log: a]}")).isEmpty();
+
+    assertThat(Causes.describe(HANDLERS.run("", Map.of()).getException()))
+        .contains("condition by itself");
+  }
+
+  @Test
   void theConditionOfATernaryFailsIfItCouldMeanNo() {
     check(setBody("${${body[rate]} ? 'yes' : 'no'}"));
     assertThat(result()).isEqualTo("fails");

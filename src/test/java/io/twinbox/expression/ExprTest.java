@@ -30,6 +30,8 @@ class ExprTest {
           "iif",
           "map",
           "load",
+          "xpath",
+          "date:",
           "long:",
           "(",
           ")",
@@ -62,6 +64,8 @@ class ExprTest {
           ${long:in.headers['a b']} $simple{variableAs(v,long)} ; header.a b variable.v   ; false
           ${header.a == 'body' ? exchangeProperty.b : 'c'}      ; header.a exchangeProperty.b ; false
           ${env.NICK} ?: ${body[name]}                          ; body                    ; false
+          ${xpath(variable:a,/b)} ${simpleJsonpath(c)}          ; variable.a body         ; false
+          ${date:header.a-1h:HH:mm} ${date:now:HH}              ; header.a                ; false
           ${env.NICK} ?: 'header.a'                             ; ``                      ; true
           ${properties:price.${header.plan}:0}                  ; header.plan             ; true
           ${header.CamelHttpPath.concat(${body})}               ; header.CamelHttpPath body ; false

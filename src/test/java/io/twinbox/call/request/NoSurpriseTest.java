@@ -65,6 +65,7 @@ class NoSurpriseTest extends CallRouteFixture {
 
     assertThat(request().body()).isEqualTo("<p><i>Hi</i> &lt;b&gt; </p>");
     assertThat(mistakes("- setBody: {simple: '${properties:none:${header.a}}'}")).hasSize(1);
+    assertThat(mistakes("- setBody: {simple: '${properties:none:${env.HOME}}'}")).hasSize(1);
   }
 
   @Test
