@@ -17,13 +17,14 @@ final class KeyWithoutEvent implements Rule.Waivable {
 
   @Override
   public void request(Request request, Report report) {
+    // Nothing shows which of several keys the service uses.
     if (request.needsKey()
-        && !request.hasKeyWith(Symbols.OF_EVENT)
+        && !request.keys().stream().allMatch(key -> key.contains(Symbols.OF_EVENT))
         && !report.hasMistakeAt(request.step())) {
       report
           .at(request)
           .add(
-              "this request's idempotency key lacks the event's id, so of two events with the same key, such as two refunds of one order, the service would act on only one",
+              "an idempotency key or request id of this request lacks the event's id, so of two events with the same key, such as two refunds of one order, the service would act on only one",
               "In a new call, build it from `${header.Idempotency-Key}`. Do not change a key that is in production and differs for each event, because a retry would then be made twice.");
     }
   }

@@ -5,14 +5,15 @@ import io.twinbox.call.walk.Request;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.expression.Expr;
-import io.twinbox.files.SqlText;
 import io.twinbox.route.camel.Steps;
 import io.twinbox.route.camel.WatchedStep;
+import io.twinbox.route.sql.SqlParameterBinder;
 import io.twinbox.route.sql.SqlParameters;
+import io.twinbox.route.sql.tree.SqlModel;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.camel.AsyncProcessor;
 import org.apache.camel.CamelContext;
@@ -38,6 +39,12 @@ public record Booking(List<Request> requests) {
   private static final String SKIPPED =
       "The call has had an effect, but the handler has skipped the event, so nothing would record it. Give the call the handler's condition. Then undo the effect and run inbox-discard, or change the handler and run inbox-replay. If the request is meant for such events too, write `on purpose` in the `note` of the step that skips them";
 
+  /** What the handler has done with a message that has to be booked. */
+  private static final class Progress {
+    boolean isBooked;
+    int unwaivedDecisions;
+  }
+
   public boolean isNeededAfter(Set<NamedNode> succeeded) {
     return requests.stream().anyMatch(it -> it.needsBooking() && succeeded.contains(it.step()));
   }
@@ -49,29 +56,38 @@ public record Booking(List<Request> requests) {
 
   public static void expect(Exchange exchange, boolean isNeeded) {
     // The parts of a split get copies of the properties, which share this object.
-    exchange.setProperty(PROPERTY, isNeeded ? new AtomicBoolean(true) : null);
+    exchange.setProperty(PROPERTY, isNeeded ? new Progress() : null);
+  }
+
+  static boolean isMissing(Exchange exchange) {
+    return exchange.getProperty(PROPERTY) instanceof Progress progress && !progress.isBooked;
   }
 
   /** Returns whether a step runs Java code or a statement, other than a lookup. */
   public static boolean writes(ProcessorDefinition<?> step, CamelContext camel) {
-    String uri = Steps.name(Steps.uri(step), camel);
-    if (uri.startsWith("sql") && camel.getEndpoint(Steps.uri(step)) instanceof SqlEndpoint sql) {
+    if (sqlOf(step, camel) instanceof SqlEndpoint sql) {
       boolean keepsResult =
           sql.getOutputHeader() != null
               || (step instanceof ToDefinition to && to.getVariableReceive() != null);
-      return !keepsResult
-          || !new SqlText(sql.getQuery()).code().matches("(?isU)\\s*SELECT\\b.*\\bFROM\\b.*");
+      return !SqlModel.isLookup(sql.getQuery(), keepsResult);
     }
     return Steps.is(step, "bean", "process", "script")
-        || Stream.of("jdbc", "bean", "class").anyMatch(uri::startsWith);
+        || Stream.of("jdbc", "bean", "class")
+            .anyMatch(Steps.name(Steps.uri(step), camel)::startsWith);
+  }
+
+  private static SqlEndpoint sqlOf(ProcessorDefinition<?> step, CamelContext camel) {
+    return Steps.name(Steps.uri(step), camel).startsWith("sql")
+            && camel.getEndpoint(Steps.uri(step)) instanceof SqlEndpoint sql
+        ? sql
+        : null;
   }
 
   public static boolean readsResponse(ProcessorDefinition<?> step, CamelContext camel) {
     List<Expr> values = new ArrayList<>(Steps.expressions(step).stream().map(Steps::tree).toList());
     if (step instanceof BeanDefinition bean) {
       values.add(Expr.of(String.valueOf(bean.getMethod())));
-    } else if (Steps.name(Steps.uri(step), camel).startsWith("sql")
-        && camel.getEndpoint(Steps.uri(step)) instanceof SqlEndpoint sql) {
+    } else if (sqlOf(step, camel) instanceof SqlEndpoint sql) {
       SqlParameters.of(sql.getQuery(), '#').all().stream()
           .map(value ->
               "response".equals(value.name())
@@ -86,8 +102,13 @@ public record Booking(List<Request> requests) {
           case ConvertVariableDefinition convert -> convert.getName();
           default -> null;
         };
-    return "response".equals(sent)
-        || values.stream().anyMatch(it -> it.reads().contains("variable.response"));
+    return "response".equals(sent) || values.stream().anyMatch(Booking::readsResponse);
+  }
+
+  private static boolean readsResponse(Expr value) {
+    return value.reads().contains("variable.response")
+        || (value.has("exchange")
+            && value.all(Expr.Text.class).anyMatch(it -> it.unquoted().equals("response")));
   }
 
   /** Wraps a step of a handler. A handler that never writes has nothing to skip. */
@@ -97,20 +118,56 @@ public record Booking(List<Request> requests) {
       boolean handlerWrites,
       AsyncProcessor target) {
     boolean reads = readsResponse(step, camel);
-    if (handlerWrites
-        && !reads
-        && !writes(step, camel)
-        && !(Steps.isWaived(step)
-            && Steps.is(step, "choice", "filter", "loop", "split", "validate"))) {
+    boolean books = !handlerWrites || reads || writes(step, camel);
+    SqlEndpoint sql = sqlOf(step, camel);
+    AsyncProcessor decision = watchDecision(step, camel, target);
+    return !books && sql == null
+        ? decision
+        : WatchedStep.before(
+            decision,
+            exchange -> {
+              ResponseText.requireIntact(reads ? exchange.getVariable("response") : null);
+              if (exchange.getProperty(PROPERTY) instanceof Progress progress
+                  && !progress.isBooked) {
+                progress.isBooked = books || callsVolatileFunction(sql);
+              }
+            });
+  }
+
+  /** What looks like a lookup can book through a function, which only the database knows. */
+  private static boolean callsVolatileFunction(SqlEndpoint sql) {
+    return sql.getPrepareStatementStrategy() instanceof SqlParameterBinder binder
+        && sql.getJdbcTemplate()
+            .execute((Connection database) ->
+                binder.model(sql.getQuery(), database).callsVolatileFunction());
+  }
+
+  /** A waiver excuses only the events that its own step keeps from being booked. */
+  private static AsyncProcessor watchDecision(
+      ProcessorDefinition<?> step, CamelContext camel, AsyncProcessor target) {
+    boolean isWaived = Steps.isWaived(step);
+    if (!Steps.is(step, "choice", "filter", "loop", "split", "validate")
+        && !(isWaived && Steps.is(step, "stop"))) {
       return target;
     }
-    return WatchedStep.before(
+    boolean enclosesWrite =
+        Steps.withNested(List.of(step)).stream()
+            .anyMatch(it ->
+                writes(it, camel)
+                    || sqlOf(it, camel) != null
+                    || Steps.uri(it).startsWith("direct"));
+    return new WatchedStep(
         target,
         exchange -> {
-          ResponseText.requireIntact(reads ? exchange.getVariable("response") : null);
-          if (exchange.getProperty(PROPERTY) instanceof AtomicBoolean unbooked) {
-            unbooked.set(false);
+          if (!(exchange.getProperty(PROPERTY) instanceof Progress progress)) {
+            return WatchedStep.Watcher.NOTHING;
           }
+          int before = progress.unwaivedDecisions;
+          progress.unwaivedDecisions += isWaived ? 0 : 1;
+          return () ->
+              progress.isBooked |=
+                  progress.unwaivedDecisions == before
+                      && (enclosesWrite || exchange.isRouteStop() || exchange.isFailed());
         });
   }
 
@@ -122,9 +179,7 @@ public record Booking(List<Request> requests) {
             target,
             exchange ->
                 () -> {
-                  if (!exchange.isFailed()
-                      && exchange.getProperty(PROPERTY) instanceof AtomicBoolean unbooked
-                      && unbooked.get()) {
+                  if (!exchange.isFailed() && isMissing(exchange)) {
                     exchange.setRouteStop(false);
                     exchange.setException(new RetryException(Retry.NEVER, SKIPPED));
                   }

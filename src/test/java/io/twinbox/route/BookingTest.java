@@ -10,8 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.camel.Exchange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.mock.env.MockEnvironment;
 
 /** Tests that no event is charged without a trace, in a consumer that runs. */
@@ -57,6 +60,44 @@ class BookingTest extends TwinboxTest {
       assertThat(provider.requests())
           .map(LocalProvider.Request::key)
           .containsExactlyInAnyOrder("shared", "sold");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          false | to: {uri: 'sql:WITH a AS (TABLE booked) SELECT 1 FROM a', variableReceive: a}
+          false | to: 'sql:SELECT type FROM booked'
+          true  | to: {uri: 'sql:SELECT book() FROM unnest(ARRAY[1])', variableReceive: a}
+          true  | setBody: {simple: '${exchange.getVariable("response")}'}
+          true  | filter: {constant: false, note: on purpose, steps: [WRITE]}
+          false | filter: {constant: true, note: on purpose, steps: [filter: {constant: false, steps: [WRITE]}]}
+          true  | filter: {constant: true, note: on purpose, steps: [stop: {}]}
+          false | filter: {constant: false, note: on purpose, steps: [stop: {}]}
+          true  | filter: {constant: true, steps: [stop: {note: on purpose}]}
+          true  | choice: {when: [{constant: false, note: on purpose, steps: [WRITE]}]}
+          """)
+  void anEventCountsAsBookedOnlyIfAStepWritesOrSkipsItOnPurpose(
+      boolean isBooked, String step, @TempDir Path dir) throws IOException {
+    jdbc.execute(
+        "CREATE TABLE booked (type text); CREATE FUNCTION book() RETURNS void LANGUAGE sql AS 'INSERT INTO booked VALUES (1)'");
+    Files.writeString(
+        dir.resolve("call.camel.yaml"),
+        "- from: {uri: 'direct:call', steps: [filter: {constant: true, steps: [to: 'https://pay.example']}]}");
+    try (Handlers handlers = new Handlers(new MockEnvironment(), jdbc.getDataSource())) {
+      handlers.load(
+          dir,
+          "- %s\n- filter: {constant: false, steps: [WRITE]}"
+              .formatted(step)
+              .replace("WRITE", "to: 'sql:INSERT INTO booked VALUES (1)'"));
+
+      Exchange result = handlers.run(it -> Booking.expect(it, true));
+
+      assertThat(result.getException()).isNull();
+      assertThat(Booking.isMissing(result)).isNotEqualTo(isBooked);
     }
   }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
@@ -55,9 +56,15 @@ public final class Handlers implements AutoCloseable {
   }
 
   public Exchange run(Object body, Map<String, String> attributes) {
+    return run(exchange -> {
+      exchange.getMessage().setBody(body);
+      exchange.getMessage().getHeaders().putAll(attributes);
+    });
+  }
+
+  public Exchange run(Consumer<Exchange> preparation) {
     Exchange exchange = new DefaultExchange(camel);
-    exchange.getMessage().setBody(body);
-    exchange.getMessage().getHeaders().putAll(attributes);
+    preparation.accept(exchange);
     new TransactionTemplate(new DataSourceTransactionManager(database))
         .executeWithoutResult(transaction -> {
           routes.send("direct:handle", exchange);

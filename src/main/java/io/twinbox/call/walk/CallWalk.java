@@ -96,7 +96,7 @@ public final class CallWalk {
         case "filter", "doCatch" -> branch(step, List.of(step.getOutputs(), List.of()), constants);
         case "split", "loop" -> repeat(step, constants);
         case "removeHeader" -> remove(((RemoveHeaderDefinition) step).getName());
-        case "removeHeaders" -> remove(((RemoveHeadersDefinition) step).getPattern());
+        case "removeHeaders" -> remove((RemoveHeadersDefinition) step);
         default -> {
           Steps.assignments(step).forEach((name, value) -> set(name, symbols.evaluate(value)));
           Steps.body(step).forEach(body -> set("body", symbols.evaluate(body)));
@@ -113,8 +113,23 @@ public final class CallWalk {
     values.putAll(Map.of(name, value, SENT + name, value));
   }
 
-  private void remove(String headers) {
-    values.keySet().removeIf(name -> PatternHelper.matchPattern(name, SENT + "header." + headers));
+  private void remove(RemoveHeadersDefinition step) {
+    remove(
+        step.getPattern(),
+        step.getExcludePattern() == null
+            ? step.getExcludePatterns()
+            : new String[] {step.getExcludePattern()});
+  }
+
+  private void remove(String headers, String... except) {
+    values
+        .keySet()
+        .removeIf(name -> {
+          String header = StringHelper.after(name, SENT + "header.");
+          return header != null
+              && PatternHelper.matchPattern(header, headers)
+              && !(except != null && PatternHelper.isExcludePatternMatch(header, except));
+        });
   }
 
   private Map<String, String> with(ExpressionDefinition condition, Map<String, String> others) {

@@ -213,9 +213,11 @@ public final class Steps {
     return List.of(kinds).contains(step.getShortName());
   }
 
-  /** Returns whether the step's note waives the rules that can be waived. */
+  /** Returns whether the note of a step, or of a `when` in it, waives the rules that allow it. */
   public static boolean isWaived(ProcessorDefinition<?> step) {
-    return Waiver.isIn(step.getNote());
+    return Waiver.isIn(step.getNote())
+        || (step instanceof ChoiceDefinition choice
+            && choice.getWhenClauses().stream().anyMatch(when -> Waiver.isIn(when.getNote())));
   }
 
   /** Decorates an expression without changing the source text that the console shows. */

@@ -44,6 +44,7 @@ class KeysTest extends CallRouteFixture {
         "$KEY '${header.CamelGooglePubsubMessageId}'}",
         "$KEY '${bean:type:java.util.UUID?method=randomUUID}'}",
         "$PAYPAL '${uuid}'}",
+        "setVariable: {name: a, simple: '${date:now}'} ;; $KEY '$EVENT/${date:variable.a:HHmmss}'}",
         "setHeader: {name: idempotency-key, method: {beanType: java.util.UUID, method: randomUUID}}",
         "setHeader: {name: '{{key.header}}', simple: '${uuid}'}",
         "setHeader: {name: webhook-id, simple: 'msg_${uuid}'}",
@@ -134,6 +135,8 @@ class KeysTest extends CallRouteFixture {
       textBlock =
           """
           key-without-event | $PARSE ;; $KEY 'refund-${body[order_id]}'}
+          key-without-event | $KEY '${header.order}'} ;; setHeader: {name: X-Correlation-Id, simple: '${header.outbox_id}'}
+          key-without-event | $KEY '${header.order}'} ;; removeHeaders: {pattern: '*', excludePattern: Idempotency-Key}
           key-without-event | $PAYPAL '${hash(${header.order})}'}
           key-without-event | setBody: {simple: '${map(idempotency_key, ${header.order})}'}
           key-without-event | $KEY '${header.order} ?: $EVENT'}
