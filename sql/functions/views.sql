@@ -243,7 +243,7 @@ WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 
 CREATE OR REPLACE VIEW twinbox_failure AS
 SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL, partly_done), error_kind) & 281474976710655) AS group_id,
        part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done,
-       CASE WHEN (part, state) = ('inbox', 'dead') THEN CAST(1000000 * extract(EPOCH FROM last_at) AS bigint) ELSE place END AS mark
+       coalesce(CAST(1000000 * extract(EPOCH FROM joined_at) AS bigint), place) AS mark
 FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END AS state, m.call_state,
              CAST(id AS text) AS id, id AS place, l.idempotency_key AS key, l.ordering_key, l.attempts, l.reason AS error,
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
@@ -252,7 +252,8 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
              -- partly_done is NULL instead of false, so that it does not change the group_id of ordinary failures (concat_ws skips NULL).
              CASE WHEN m.call_state = 'unknown' THEN (
                SELECT true FROM transactional_inbox_call AS c WHERE c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key AND c.partly_done)
-             END AS partly_done
+             END AS partly_done,
+             CASE l.due_at WHEN 'infinity' THEN l.last_dead_at ELSE l.stuck_since END AS joined_at
       FROM transactional_inbox_dead_letter AS l
       JOIN inbox_message AS m USING (id)
       -- Filter on the table's columns instead of the view's computed state ('dead' or 'retrying'), so PostgreSQL can estimate rows.
@@ -265,7 +266,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
       SELECT 'outbox', q.topic_name, CASE q.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END, NULL,
              CAST(o.id AS text), seq, CAST(o.id AS text), q.ordering_key, q.attempts, q.last_error,
              twinbox_error_kind(coalesce(q.last_error, '')),
-             o.created_at, NULL, nullif(q.due_at, 'infinity'), NULL
+             o.created_at, NULL, nullif(q.due_at, 'infinity'), NULL, NULL
       FROM pubsub_outbox_queue AS q
       JOIN pubsub_outbox AS o USING (seq)
       WHERE q.attempts > 0 OR q.due_at = 'infinity') AS failure;

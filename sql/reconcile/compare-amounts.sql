@@ -35,7 +35,7 @@ listed AS (
 SELECT ARRAY[names[(:currency)]] AS names, total,
        coalesce(sum(bigquery) FILTER (WHERE counts), 0) AS bigquery, coalesce(sum(postgres) FILTER (WHERE counts), 0) AS postgres,
        count(*) FILTER (WHERE counts) AS groups,
-       bool_or(counts AND (bigquery <> 0 OR postgres <> 0)) AS has_amounts, bool_or(counts AND postgres IS NOT NULL) AS has_booked_values
+       bool_or(counts AND (bigquery <> 0 OR postgres <> 0)) AS has_amounts, bool_or(counts AND (bigquery IS NULL OR postgres IS NULL)) AS lacks_values
 FROM summed
 LEFT JOIN unequal USING (names)
 CROSS JOIN LATERAL (SELECT state IS NULL OR state IN ('different', 'NaN')) AS judged (counts)

@@ -9,7 +9,8 @@ SELECT CASE :action
   WHEN 'reconcile_accept' THEN (
     SELECT CASE WHEN differing = 0 THEN reason
                 ELSE format('Groups that differ: %s. Totals: %s. Differences: %s.', differing, reconcile_describe(totals),
-                            coalesce(reconcile_describe_first(examples), 'no longer stored')) END
+                            coalesce(reconcile_describe_first(examples), 'no longer stored'))
+                       || CASE WHEN stuck_since IS NULL THEN '' ELSE ' ' || reason END END
     FROM reconcile_result
     WHERE id = CAST(substring(given FROM ', result ([0-9]+)$') AS bigint))
   ELSE (

@@ -62,7 +62,7 @@ public record DatabaseFailure(String cause, String advice) {
         "Check the names and types of the arguments (docs/emit-from-a-service.md#schedule-an-event), and that the database is migrated. If due_at is in Unix seconds, write to_timestamp(seconds)."),
     TABLES(
         "^42(P01|883) .*\\W(pubsub_outbox|outbox_|transactional_inbox|inbox_|produce_|twinbox_)",
-        "Twinbox's tables are missing here. To create them, start Twinbox with TWINBOX_MIGRATIONS=only and no command, as the migration job does."
+        "Twinbox's tables are missing here, or are those of an earlier version. To create or migrate them, start Twinbox with TWINBOX_MIGRATIONS=only and no command, as the migration job does."
             + " If they are in another schema, add `?currentSchema=NAME` to SPRING_DATASOURCE_URL."),
     READ_ONLY(
         "^08001 .*targetServerType",

@@ -98,6 +98,12 @@ final class RepairRun {
     return rows.size() == 1 && rows.get(0).containsKey(ASKED);
   }
 
+  /** Also keeps the remembered dry run, so that a repeat of the command is refused too. */
+  Result refuse(List<String> reasons) {
+    transaction.setRollbackOnly();
+    return Result.refused(reasons);
+  }
+
   /** Reads what the statement has changed and skipped. */
   Result end(List<Map<String, Object>> rows, boolean changed, boolean commit) {
     Repair repair = Repair.read(jdbc, isBound);
@@ -106,14 +112,13 @@ final class RepairRun {
           "The console repairs at most 100,000 events or messages at a time. Select fewer, or run the command twinbox, which has no such limit.");
     }
     if (dryRun != null && !dryRun.covers(repair)) {
-      transaction.setRollbackOnly();
-      return Result.refused(
+      return refuse(
           List.of(
               "This would now change more than the dry run has shown, so nothing was done. Repeat the dry run."));
     }
     if (repair == null && dryRun != null && dryRun.count() > 0 && !isInConsole) {
       notes.add("Nothing of that is left to do. Repeat the dry run.");
-      return Result.refused(notes);
+      return refuse(notes);
     }
     RepairNotes read = new RepairNotes(List.of(), false, false);
     if (isAsked(rows)) {

@@ -127,6 +127,7 @@ class DryRunsTest extends CommandTestBase {
     jdbc.queryForList(change, "sent");
     assertThat(commit("accept-changed")).isOne();
 
+    run("accept-changed", "--reason=why");
     repair("accept-changed");
     run("accept-changed", "--reason=why");
     jdbc.queryForList(change, "A-1007");
@@ -158,6 +159,7 @@ class DryRunsTest extends CommandTestBase {
     jdbc.execute("UPDATE transactional_inbox_call SET key_number = 2");
 
     assertThat(commit("call-never-made --ids=unknown")).isOne();
+    assertThat(commit("call-never-made --ids=unknown")).as("a script's retry").isOne();
 
     run("call-never-made", "--ids=unknown", "--reason=why");
     assertThat(err.toString()).contains("Look up the idempotency key unknown/2 at");
@@ -196,6 +198,19 @@ class DryRunsTest extends CommandTestBase {
             jdbc.queryForList(
                 "SELECT key FROM inbox_message WHERE state = 'discarded'", String.class))
         .containsExactlyInAnyOrder("a", "b", "c");
+  }
+
+  @Test
+  void aGroupsIdDoesNotSelectAMessageThatWasStillHeldBackAtItsListing() throws IOException {
+    List.of("a", "held", "b", "c").forEach(key -> fail(key, "2999-01-01", "No account"));
+    String setFailures =
+        "UPDATE transactional_inbox_dead_letter SET failures = ?, reason = reason WHERE idempotency_key = 'held'";
+    jdbc.update(setFailures, 0);
+    String group = largestGroup();
+    repair("inbox-discard --ids=a");
+    jdbc.update(setFailures, 1);
+
+    assertThat(rows("failure-group --group=" + group, "key")).containsExactly("b", "c");
   }
 
   @Test

@@ -251,6 +251,27 @@ class SettledTotalsTest extends TotalsTestBase {
         .singleElement()
         .asString()
         .startsWith("different The same group has been left out");
+
+    run("reconcile-accept", "--name=revenue", "--reason=why");
+    assertThat(err.toString()).contains("The same group has been left out");
+    repair("reconcile-accept --name=revenue");
+    assertResult("different", ago(240), "--scheduled");
+    assertThat(rows("reconcile-status", "state")).containsExactly("different");
+  }
+
+  @Test
+  void aBookedGroupThatIsDatedInTheFutureCountsAsLeftOutToo() throws Exception {
+    settings.put("twinbox.consumer", "ledger");
+    totals(
+        "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
+        "SELECT customer, sum(amount) AS total FROM booking GROUP BY 1");
+    row("typo", "EUR", "5000", "50", "2072-01-01T00:00:00Z");
+    assertResult("not final", ago(240), "--scheduled");
+    jdbc.execute("UPDATE reconcile_unequal SET since = since - interval '2 days'");
+
+    assertResult("not final", ago(240), "--scheduled");
+
+    assertThat(balance().get("reason").asText()).contains("three nights");
   }
 
   @Test

@@ -206,11 +206,14 @@ class TotalsTest extends TotalsTestBase {
     assertThat(result(FROM, UNTIL)).isEqualTo("balanced");
   }
 
-  @Test
-  void twoEmptyQueryResultsDoNotCountAsBalanced() throws Exception {
-    totals(
-        "SELECT SUM(amount) AS total, COUNT(*) AS total_rows FROM billing.usage",
-        "SELECT coalesce(sum(amount), 0) AS total, count(*) AS total_rows FROM booking");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT coalesce(sum(amount), 0) AS total, count(*) AS total_rows FROM booking",
+        "SELECT sum(amount) FILTER (WHERE n < 0) AS total, count(amount) AS total_rows FROM booking RIGHT JOIN generate_series(1, 2) AS n ON true"
+      })
+  void twoEmptyQueryResultsDoNotCountAsBalanced(String booked) throws Exception {
+    totals("SELECT SUM(amount) AS total, COUNT(*) AS total_rows FROM billing.usage", booked);
 
     assertThat(reconcile(FROM, UNTIL)).isEqualTo(4);
 

@@ -41,8 +41,8 @@ public final class Comparison {
   private final List<Amount> totals = new ArrayList<>();
   private long groups;
   private boolean hasAmounts;
-  private boolean hasBookedValues;
-  private Counts counts = new Counts(0, 0, 0, 0, 0, false, null, null, null);
+  private boolean lacksValues;
+  private Counts counts = new Counts(0, 0, 0, 0, 0, false, null, null);
 
   /**
    * The groups that are not equal.
@@ -51,7 +51,7 @@ public final class Comparison {
    * @param earlier groups that the ledger lacks, because they are older than the consumer
    * @param later groups that the ledger lacks, and that began after the period
    * @param hash identifies the groups that differ, and by how much they do
-   * @param stuckHash identifies the groups that are left out for the third night, or is null
+   * @param stuckSince is null unless a group is left out for the third night
    */
   public record Counts(
       long differing,
@@ -61,7 +61,6 @@ public final class Comparison {
       long later,
       boolean hasNan,
       String hash,
-      String stuckHash,
       Timestamp stuckSince) {}
 
   Comparison(NamedParameterJdbcTemplate jdbc, TotalsFiles pair, Columns columns) {
@@ -97,7 +96,7 @@ public final class Comparison {
               totals.add(amount(row, currency < 0 ? List.of() : List.of(CURRENCY)));
               groups += row.getInt("total") == 0 ? row.getLong("groups") : 0;
               hasAmounts |= row.getBoolean("has_amounts");
-              hasBookedValues |= row.getBoolean("has_booked_values");
+              lacksValues |= row.getBoolean("lacks_values");
             });
     counts =
         jdbc.queryForObject(
@@ -240,7 +239,8 @@ public final class Comparison {
     return hasAmounts;
   }
 
-  boolean hasBookedValues() {
-    return hasBookedValues;
+  /** Whether both sides have returned a number for every total. A sum of no rows is null. */
+  boolean hasAllValues() {
+    return groups > 0 && !lacksValues;
   }
 }

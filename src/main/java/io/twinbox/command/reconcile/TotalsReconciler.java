@@ -163,13 +163,14 @@ public final class TotalsReconciler {
         scheduled,
         isDeployed ? null : Folders.totalsHash(pair.folder(), pair.name()),
         switch (balance.result()) {
-          // An accepted difference must not hide a group that stays left out.
+          // A group that stays left out may differ by any amount tomorrow, so it is new each time.
           case DIFFERENT ->
               Map.of(
                   "findings",
                   Stream.concat(
                           Stream.of(since + " " + counts.hash()),
-                          Stream.ofNullable(counts.stuckHash()))
+                          Stream.ofNullable(counts.stuckSince())
+                              .map(_ -> "left out " + settled.time("now")))
                       .toList());
           case NOTHING_COMPARED ->
               nothingCompared(
@@ -181,7 +182,7 @@ public final class TotalsReconciler {
                   "is_excused",
                   isOnTime
                       && !isHeldBack
-                      && counts.stuckHash() == null
+                      && counts.stuckSince() == null
                       && (!endsWhereSettled || counts.leftOut() + counts.later() > 0));
           default -> Map.of();
         });
@@ -303,7 +304,7 @@ public final class TotalsReconciler {
             amounts.dates(),
             amounts.counts().later());
     boolean hasRows =
-        amounts.hasAmounts() || (amounts.hasBookedValues() && readOnly(booked::sumsRows));
+        amounts.hasAmounts() || (amounts.hasAllValues() && readOnly(booked::sumsRows));
     return judge(pair, amounts, hasRows, isSettled, isBehind);
   }
 
@@ -332,7 +333,7 @@ public final class TotalsReconciler {
     // `produce` had not read all source rows yet, the totals would differ.
     boolean isFinal =
         isSettled || (settled.is("is_idle") && counts.differing() + counts.leftOut() == 0);
-    String stuck = counts.stuckHash() == null ? null : STUCK;
+    String stuck = counts.stuckSince() == null ? null : STUCK;
     if (counts.hasNan()) {
       String reason = "An amount is NaN or infinite, and was left out of its group. Correct it.";
       return balance(pair, Result.DIFFERENT, reason, amounts);
@@ -341,7 +342,8 @@ public final class TotalsReconciler {
       String failing =
           "%,d %s failing, held back or dead, which may explain the difference. Run the command failures to see why."
               .formatted(events, events == 1 ? "event is" : "events are");
-      return balance(pair, Result.DIFFERENT, events > 0 ? failing : stuck, amounts);
+      return balance(
+          pair, Result.DIFFERENT, events > 0 && stuck == null ? failing : stuck, amounts);
     } else if (!isFinal || isBehind || (counts.later() > 0 && !hasRows)) {
       return balance(pair, Result.NOT_FINAL, (String) settled.facts().getValue("cause"), amounts);
     } else if (counts.leftOut() > 0) {
