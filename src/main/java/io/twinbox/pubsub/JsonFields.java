@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Extracts fields from a JSON document, exactly as they are written. Message keys for deduplication
@@ -31,26 +32,36 @@ public record JsonFields(List<String> fields) {
    * key, and count as duplicates.
    */
   public Map<String, String> in(String name, InputStream document) {
+    return in(name, document, "").orElse(Map.of());
+  }
+
+  /**
+   * Returns the fields' values if the input is exactly one JSON document. A null is "".
+   *
+   * @param unusable the value of a field that is an object or a list, or is repeated
+   */
+  public Optional<Map<String, String>> in(String name, InputStream document, String unusable) {
     Map<String, String> values = new HashMap<>();
     try (JsonParser json = JSON.createParser(document)) {
-      read(json, name, values);
-      return json.nextToken() == null ? values : Map.of();
+      read(json, name, values, unusable);
+      return json.nextToken() == null ? Optional.of(values) : Optional.empty();
     } catch (IOException e) {
-      return Map.of();
+      return Optional.empty();
     }
   }
 
-  /** Collects the wanted fields from the next JSON value. A repeated field is set to "". */
-  private void read(JsonParser json, String path, Map<String, String> values) throws IOException {
+  /** Collects the wanted fields from the next JSON value. */
+  private void read(JsonParser json, String path, Map<String, String> values, String unusable)
+      throws IOException {
     JsonToken token = json.nextToken();
     if (fields.contains(path)) {
-      boolean usable = token.isScalarValue() && token != JsonToken.VALUE_NULL;
-      values.merge(path, usable ? json.getText() : "", (first, second) -> "");
+      String value = token == JsonToken.VALUE_NULL ? "" : json.getText();
+      values.merge(path, token.isScalarValue() ? value : unusable, (_, _) -> unusable);
     }
     if (token == JsonToken.START_OBJECT
         && fields.stream().anyMatch(field -> field.startsWith(path + "."))) {
       while (json.nextToken() == JsonToken.FIELD_NAME) {
-        read(json, path + "." + json.currentName(), values);
+        read(json, path + "." + json.currentName(), values, unusable);
       }
     } else {
       json.skipChildren();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
 import io.twinbox.pubsub.JsonFields;
@@ -23,6 +24,9 @@ final class EventFields {
   private static final int MAX_ATTRIBUTE_BYTES = 1_024;
   private static final Escaper ESCAPER = new PercentEscaper("-._~/", false);
 
+  /** Stands for a field that is there, or may be, but is no text. It cannot be stored. */
+  private static final String UNREADABLE = "\0";
+
   private final List<String> keyParts;
   private final List<Attribute> attributes;
   private final JsonFields json;
@@ -37,7 +41,10 @@ final class EventFields {
 
   /** Returns the values of all fields that the settings name. */
   Map<String, String> read(byte[] body, String webhookId) {
-    Map<String, String> values = new HashMap<>(json.in("payload", new ByteArrayInputStream(body)));
+    Map<String, String> values =
+        new HashMap<>(
+            json.in("payload", new ByteArrayInputStream(body), UNREADABLE)
+                .orElseGet(() -> Maps.toMap(json.fields(), _ -> UNREADABLE)));
     values.put(ReceiveProperties.WEBHOOK_ID, webhookId);
     return values;
   }
@@ -46,7 +53,7 @@ final class EventFields {
     StringJoiner key = new StringJoiner(":");
     for (String field : keyParts) {
       String part = values.get(field);
-      if (part == null || part.isBlank()) {
+      if (part == null || part.isBlank() || part.equals(UNREADABLE)) {
         throw new Refusal(Reason.NO_KEY);
       }
       // Escape colons in the parts, so that different lists of parts never give the same key.

@@ -53,6 +53,7 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
   private final Semaphore connections;
 
   private volatile Route route;
+  private volatile boolean hasStarted;
 
   Receiver(
       ReceiveProperties properties,
@@ -93,7 +94,10 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
               Map.entry("payload", body)));
       counts.add(Counts.ACCEPTED);
     } catch (Refusal refusal) {
-      counts.add(refusal.getMessage());
+      // The port opens before the route starts, which must not begin an alarm.
+      if (hasStarted) {
+        counts.add(refusal.getMessage());
+      }
       throw refusal;
     }
   }
@@ -144,6 +148,12 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
 
     Route(PlatformHttpEndpoint endpoint, Processor steps) {
       super(endpoint, steps);
+    }
+
+    @Override
+    protected void doStart() throws Exception {
+      super.doStart();
+      hasStarted = true;
     }
 
     boolean run(Map<String, Object> event) {

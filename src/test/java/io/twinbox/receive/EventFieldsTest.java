@@ -39,7 +39,10 @@ class EventFieldsTest {
           payload.id            | {"id": 12345678901234567890, "type": null}         | 12345678901234567890 {}
           payload.id, payload.n | {"id": "a:b", "n": "c"}                            | a%3Ab:c {}
           payload.id, payload.n | {"id": "a", "n": "b:c"}                            | a:b%3Ac {}
-          webhook-id            | not JSON                                           | msg_1 {}
+          webhook-id            | {"n": 1}                                           | msg_1 {}
+          webhook-id            | {"type": "paid",}                                  | unusable value
+          payload.id            | {"id": "a", "type": {"name": "paid"}}              | unusable value
+          payload.id            | {"id": "a", "type": "paid", "type": "paid"}        | unusable value
           payload.id            | id=1                                               | no key
           payload.id            | {"id": " "}                                        | no key
           payload.id            | {"id": {"a": 1}}                                   | no key
@@ -55,12 +58,17 @@ class EventFieldsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\"typ\": \"paid\"", "\"type\": null", "\"type\": {\"name\": \"paid\"}"})
+  @ValueSource(strings = {"\"typ\": \"paid\"", "\"type\": null"})
   void aRequestWithoutAnAttributeIsRefusedUnlessThatIsOptional(String field) {
     String body = "{\"id\": \"a\", %s}".formatted(field);
 
     assertThat(read("payload.id", "type=payload.type", body)).isEqualTo("no attribute");
     assertThat(read("payload.id", "type=optional(payload.type)", body)).isEqualTo("a {}");
+  }
+
+  @Test
+  void aBodyFromWhichNoFieldIsReadNeedNotBeJson() {
+    assertThat(read("webhook-id", "", "not JSON")).isEqualTo("msg_1 {}");
   }
 
   @Test
