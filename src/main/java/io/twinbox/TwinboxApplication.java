@@ -31,10 +31,20 @@ import org.springframework.core.env.ConfigurableEnvironment;
 public class TwinboxApplication {
 
   public static void main(String[] args) {
+    refuseUnreadSettingsFile();
     if (Commands.isFor(args)) {
       System.exit(Commands.run(TwinboxApplication::run, null, args));
     }
     run(args);
+  }
+
+  /** The archive's launcher removes the variable once it has read the file. */
+  public static void refuseUnreadSettingsFile() {
+    if (!System.getenv().getOrDefault("TWINBOX_ENV_FILE", "").isEmpty()) {
+      System.err.println(
+          "Only bin/twinbox of the archive reads TWINBOX_ENV_FILE. Unset it, and pass the settings as variables, for example with docker run --env-file.");
+      System.exit(2);
+    }
   }
 
   /** Runs the route sets; returns while they run, or ends the process. */

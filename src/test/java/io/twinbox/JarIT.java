@@ -25,6 +25,17 @@ class JarIT extends TwinboxTest {
   }
 
   @Test
+  void theJarRefusesASettingsFileThatItWouldIgnore() {
+    try (TwinboxProcess twinbox =
+        TwinboxProcess.java("file", "-jar", "target/twinbox.jar")
+            .with("TWINBOX_ENV_FILE", "a.env")
+            .start()) {
+      assertThat(twinbox.exitCode()).isEqualTo(2);
+      assertThat(twinbox.output()).contains("--env-file");
+    }
+  }
+
+  @Test
   void theJarPrintsTheVersionOfThePom() throws IOException {
     try (TwinboxProcess twinbox =
         TwinboxProcess.java("version", "-jar", "target/twinbox.jar", "--version").start()) {

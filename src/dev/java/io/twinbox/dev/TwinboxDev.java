@@ -32,6 +32,7 @@ public final class TwinboxDev implements LocalBackends {
   private Map<String, Object> bigQuery;
 
   public static void main(String[] arguments) {
+    TwinboxApplication.refuseUnreadSettingsFile();
     if (arguments.length == 0
         && System.getenv("TWINBOX_ROUTES") == null
         && !"only".equals(System.getenv("TWINBOX_MIGRATIONS"))) {
