@@ -24,13 +24,6 @@ final class Pod {
     return java(routes, "target/classes", TwinboxApplication.class);
   }
 
-  /** Prepares a process that uses the container image's files, to get a realistic startup time. */
-  static TwinboxProcess.Launch ofImage(String routes) {
-    List<String> command = jvmOptions(routes);
-    command.addAll(List.of("-XX:AOTCache=" + Image.CACHE, "-jar", Image.JAR));
-    return TwinboxProcess.java(routes, command.toArray(String[]::new));
-  }
-
   static TwinboxProcess.Launch ofJar(String routes, String jar, String... arguments) {
     List<String> command = jvmOptions(routes);
     command.addAll(List.of("-jar", jar));

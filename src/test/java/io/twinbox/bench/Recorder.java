@@ -11,12 +11,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A Pub/Sub stand-in that only counts events, so that it uses as little CPU as possible. */
@@ -25,18 +21,8 @@ final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoClos
   private final Set<String> events = ConcurrentHashMap.newKeySet();
   private final AtomicLong messages = new AtomicLong();
   private final Server server;
-  private final Executor responses;
 
   Recorder() throws IOException {
-    this(Duration.ZERO);
-  }
-
-  Recorder(Duration delay) throws IOException {
-    responses =
-        delay.isZero()
-            ? Runnable::run
-            : CompletableFuture.delayedExecutor(
-                delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .maxInboundMessageSize(64 * 1024 * 1024)
@@ -70,10 +56,8 @@ final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoClos
       // Generate message ids with as many digits as real Pub/Sub ids.
       response.addMessageIds(Long.toString(10_000_000_000_000_000L + messages.incrementAndGet()));
     }
-    responses.execute(() -> {
-      client.onNext(response.build());
-      client.onCompleted();
-    });
+    client.onNext(response.build());
+    client.onCompleted();
   }
 
   @Override
