@@ -65,7 +65,8 @@ public record Booking(List<Request> requests) {
 
   /** Returns whether a step runs Java code or a statement, other than a lookup. */
   public static boolean writes(ProcessorDefinition<?> step, CamelContext camel) {
-    if (sqlOf(step, camel) instanceof SqlEndpoint sql) {
+    SqlEndpoint sql = sqlOf(step, camel);
+    if (sql != null) {
       boolean keepsResult =
           sql.getOutputHeader() != null
               || (step instanceof ToDefinition to && to.getVariableReceive() != null);
@@ -85,9 +86,10 @@ public record Booking(List<Request> requests) {
 
   public static boolean readsResponse(ProcessorDefinition<?> step, CamelContext camel) {
     List<Expr> values = new ArrayList<>(Steps.expressions(step).stream().map(Steps::tree).toList());
+    SqlEndpoint sql = sqlOf(step, camel);
     if (step instanceof BeanDefinition bean) {
       values.add(Expr.of(String.valueOf(bean.getMethod())));
-    } else if (sqlOf(step, camel) instanceof SqlEndpoint sql) {
+    } else if (sql != null) {
       SqlParameters.of(sql.getQuery(), '#').all().stream()
           .map(value ->
               "response".equals(value.name())
