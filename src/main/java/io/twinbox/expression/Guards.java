@@ -40,11 +40,7 @@ final class Guards {
     boolean isValue =
         !(value instanceof Text || value instanceof Sequence)
             && !(value instanceof Operation && "isSet".equals(function));
-    boolean isUnknown = !value.reads().isEmpty() || value.has("exchange");
-    // A setting may be 0 too, but only other values can put a stranger's text into a name.
-    if (function != null
-        && isValue
-        && (isUnknown || (value instanceof Setting) == function.equals("isSet"))) {
+    if (function != null && isValue && needsGuard(value, function)) {
       return "${%s(%s)}".formatted(function, guard(value, null));
     }
     StringBuilder text = new StringBuilder();
@@ -56,6 +52,14 @@ final class Guards {
       end = start + part.source().length();
     }
     return text + value.source().substring(end);
+  }
+
+  /** A setting may be 0 too, but only other values can put a stranger's text into a name. */
+  private static boolean needsGuard(Expr value, String function) {
+    boolean isSetting = value instanceof Setting;
+    return !value.reads().isEmpty()
+        || value.has("exchange")
+        || (function.equals("isSet") ? isSetting : !isSetting);
   }
 
   private static String functionFor(Expr outer, Expr part) {
