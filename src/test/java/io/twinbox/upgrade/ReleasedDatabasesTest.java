@@ -94,7 +94,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "847d666, SELECT id FROM inbox_dead, 6",
     "5847cd9, SELECT id FROM inbox_dead, 7",
     "cee96e9, SELECT id FROM inbox_dead, 8",
-    "dd58a41, SELECT id FROM inbox_dead, 9"
+    "dd58a41, SELECT id FROM inbox_dead, 9",
+    "81dbe11, SELECT id FROM inbox_dead, 10"
   })
   void afterAnUpgradeNoEventIsLostPublishedAgainOrAppliedAgain(
       String version, String deadLetters, int behindDead) throws Exception {
