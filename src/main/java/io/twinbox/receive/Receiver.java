@@ -94,8 +94,8 @@ public class Receiver implements PlatformHttpEngine, DisposableBean {
               Map.entry("payload", body)));
       counts.add(Counts.ACCEPTED);
     } catch (Refusal refusal) {
-      // The port opens before the route starts, which must not begin an alarm.
-      if (hasStarted) {
+      // The port opens before the route starts. Senders retry then, so that begins no alarm.
+      if (hasStarted || refusal.status != Reason.UNAVAILABLE.status) {
         counts.add(refusal.getMessage());
       }
       throw refusal;
