@@ -66,7 +66,7 @@ public final class ExprReader {
   /** The functions that search the body, unless their first argument names another input. */
   private static final List<String> QUERIES = List.of("jq", "jsonpath", "simpleJsonpath", "xpath");
 
-  /** Matches an input without braces. That of a date can be followed by an offset and a format. */
+  /** Matches an input without braces. In a date, an offset and a format may follow. */
   private static final Pattern INPUT =
       Pattern.compile("\\s*(header|variable|exchangeProperty|property)[:.](.*?)(?=[+-]\\d|:|$)");
 

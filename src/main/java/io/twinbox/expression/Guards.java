@@ -54,7 +54,7 @@ final class Guards {
     return text + value.source().substring(end);
   }
 
-  /** A setting may be 0 too, but only other values can put a stranger's text into a name. */
+  /** A setting is guarded as a condition, because it can be 0, but is trusted inside a name. */
   private static boolean needsGuard(Expr value, String function) {
     boolean isSetting = value instanceof Setting;
     return !value.reads().isEmpty()

@@ -24,7 +24,7 @@ final class EventFields {
   private static final int MAX_ATTRIBUTE_BYTES = 1_024;
   private static final Escaper ESCAPER = new PercentEscaper("-._~/", false);
 
-  /** Stands for a field that is there, or may be, but is no text. It cannot be stored. */
+  /** Marks a field that cannot be read as text. No event is stored with this value. */
   private static final String UNREADABLE = "\0";
 
   private final List<String> keyParts;

@@ -163,7 +163,7 @@ public final class TotalsReconciler {
         scheduled,
         isDeployed ? null : Folders.totalsHash(pair.folder(), pair.name()),
         switch (balance.result()) {
-          // A group that stays left out may differ by any amount tomorrow, so it is new each time.
+          // A left-out group can differ by more tomorrow, so no acceptance covers a later run.
           case DIFFERENT ->
               Map.of(
                   "findings",
