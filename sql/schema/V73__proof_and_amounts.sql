@@ -1,5 +1,9 @@
 -- Records what a report of reconcile needs, the amounts for twinbox.produce.max-amount, and a hash of each published event's attributes.
 
+-- pubsub_outbox_done comes last, because services wait for as long as it is locked.
+SELECT twinbox_lock_with_retries(
+  'ALTER VIEW reconcile_open RESET (security_barrier); LOCK reconcile_result, produce_allowance, produce_run, pubsub_outbox_done');
+
 ALTER TABLE reconcile_result
   ADD COLUMN period jsonb,
   ADD COLUMN differing_amounts bigint,

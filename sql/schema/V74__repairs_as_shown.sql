@@ -1,5 +1,7 @@
 -- Tells the pauses of one consumer or topic apart, and remembers dry runs on the command line.
 
+SELECT twinbox_lock_with_retries('ALTER VIEW twinbox_failure RESET (security_barrier); LOCK twinbox_pause');
+
 ALTER TABLE twinbox_pause ADD COLUMN pauses jsonb;
 COMMENT ON COLUMN twinbox_pause.pauses IS 'If there have been several pauses at once, those that remain: [{"who": "ann", "reason": "INC-7"}]. The columns who and reason then describe them all.';
 

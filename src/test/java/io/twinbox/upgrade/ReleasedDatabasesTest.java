@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -405,19 +406,22 @@ class ReleasedDatabasesTest extends TwinboxTest {
     waiting.join();
   }
 
-  @Test
-  void eventsCanBeEmittedWhileAMigrationWaitsForALongTransaction() throws Exception {
-    restore("f522c4a");
+  @ParameterizedTest
+  @ValueSource(strings = {"f522c4a", "81dbe11"})
+  void eventsCanBeEmittedWhileAMigrationWaitsForALongTransaction(String version) throws Exception {
+    restore(version);
     try (Connection report = jdbc.getDataSource().getConnection();
         Statement statement = report.createStatement()) {
       report.setAutoCommit(false);
-      statement.execute("SELECT outbox_put('invoices', 'slow')");
+      statement.execute("SELECT outbox_put('invoices', 'slow', event_key => 'slow')");
       CompletableFuture<Void> upgrade = CompletableFuture.runAsync(this::migrate);
       eventually()
           .until(() ->
-              count("pg_locks WHERE NOT granted AND relation = to_regclass('pubsub_outbox')") > 0);
+              count(
+                      "pg_locks JOIN pg_class ON oid = relation WHERE NOT granted AND relname ^@ 'pubsub_outbox'")
+                  > 0);
       jdbc.execute(
-          "BEGIN; SET LOCAL lock_timeout TO '5s'; SELECT outbox_put('invoices', 'quick'); COMMIT");
+          "BEGIN; SET LOCAL lock_timeout TO '5s'; SELECT outbox_put('invoices', 'quick', event_key => 'quick'); COMMIT");
       assertThat(upgrade).isNotDone();
       report.commit();
       upgrade.join();
@@ -428,9 +432,10 @@ class ReleasedDatabasesTest extends TwinboxTest {
    * Services lock the outbox table before the queue table, and dispatch locks them in the opposite
    * order, so a migration that needs both locks could deadlock.
    */
-  @Test
-  void theMigrationsGetTheirLocksWhileServicesAndDispatchAreBusy() throws Exception {
-    restore("f522c4a");
+  @ParameterizedTest
+  @ValueSource(strings = {"f522c4a", "81dbe11"})
+  void theMigrationsGetTheirLocksWhileServicesAndDispatchAreBusy(String version) throws Exception {
+    restore(version);
     long before = count("pubsub_outbox");
     List<CompletableFuture<?>> busy = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
