@@ -169,6 +169,8 @@ CREATE TABLE pubsub_outbox_queue (
   -- How often Pub/Sub has rejected this event. Outages are not counted.
   attempts integer NOT NULL DEFAULT 0,
   last_error text,
+  -- When Pub/Sub last rejected this event. 0.12.0 and earlier do not set it.
+  rejected_at timestamptz,
   CONSTRAINT pubsub_outbox_queue_pkey PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=20000, autovacuum_vacuum_cost_delay=0);
 CREATE INDEX pubsub_outbox_queue_by_key ON pubsub_outbox_queue (topic_name, ordering_key, seq) WHERE ordering_key IS NOT NULL;
@@ -360,10 +362,6 @@ CREATE TABLE transactional_inbox_consumer (
   consumer text COLLATE "C" NOT NULL,
   subscription text NOT NULL,
   seen_at timestamptz NOT NULL DEFAULT now(),
-  -- Unused. It has to stay while 0.11.0 may run, which writes it.
-  new_seen_at timestamptz,
-  -- Unused. Drop it together with new_seen_at.
-  old_seen_at timestamptz,
   -- When a process last began to read after a minute or more without any.
   returned_at timestamptz,
   -- When its first process started. NULL if that was one of 0.6.0 or earlier, before the upgrade.
@@ -897,11 +895,11 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
         -- OFFSET 0 prevents an anti-join. PostgreSQL would underestimate its rows, and choose a plan that can take minutes.
         AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key OFFSET 0)
       UNION ALL
-      -- The time at which Pub/Sub rejected an event is not recorded, so first_at is when the event was emitted, and last_at is NULL.
+      -- The first rejection's time is not recorded, so first_at is when the event was emitted.
       SELECT 'outbox', q.topic_name, CASE q.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END, NULL,
              CAST(o.id AS text), seq, CAST(o.id AS text), q.ordering_key, q.attempts, q.last_error,
              twinbox_error_kind(coalesce(q.last_error, '')),
-             o.created_at, NULL, nullif(q.due_at, 'infinity'), NULL, NULL
+             o.created_at, q.rejected_at, nullif(q.due_at, 'infinity'), NULL, CASE q.due_at WHEN 'infinity' THEN q.rejected_at END
       FROM pubsub_outbox_queue AS q
       JOIN pubsub_outbox AS o USING (seq)
       WHERE q.attempts > 0 OR q.due_at = 'infinity') AS failure;

@@ -262,11 +262,11 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
         -- OFFSET 0 prevents an anti-join. PostgreSQL would underestimate its rows, and choose a plan that can take minutes.
         AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key OFFSET 0)
       UNION ALL
-      -- The time at which Pub/Sub rejected an event is not recorded, so first_at is when the event was emitted, and last_at is NULL.
+      -- The first rejection's time is not recorded, so first_at is when the event was emitted.
       SELECT 'outbox', q.topic_name, CASE q.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END, NULL,
              CAST(o.id AS text), seq, CAST(o.id AS text), q.ordering_key, q.attempts, q.last_error,
              twinbox_error_kind(coalesce(q.last_error, '')),
-             o.created_at, NULL, nullif(q.due_at, 'infinity'), NULL, NULL
+             o.created_at, q.rejected_at, nullif(q.due_at, 'infinity'), NULL, CASE q.due_at WHEN 'infinity' THEN q.rejected_at END
       FROM pubsub_outbox_queue AS q
       JOIN pubsub_outbox AS o USING (seq)
       WHERE q.attempts > 0 OR q.due_at = 'infinity') AS failure;

@@ -181,6 +181,33 @@ class DispatchStatementsTest extends OutboxTestBase {
   }
 
   @Test
+  void aGroupsIdDoesNotSelectAnOlderEventThatDiedAfterItsListing() {
+    insert(3, null);
+    List<Long> events = jdbc.queryForList("SELECT seq FROM pubsub_outbox ORDER BY seq", Long.class);
+    reject(events.get(1));
+    reject(events.get(2));
+    String listed =
+        dispatcher.queryForObject(
+            "SELECT concat_ws('-', group_id, count(*), to_hex(max(mark))) FROM twinbox_failure GROUP BY group_id",
+            String.class);
+    dispatcher.update("DELETE FROM pubsub_outbox_queue WHERE seq = ?", events.get(1));
+    reject(events.get(0));
+
+    assertThat(dispatcher.queryForList("SELECT place FROM twinbox_group(?)", Long.class, listed))
+        .containsExactly(events.get(2));
+  }
+
+  private void reject(long event) {
+    dispatcher.update(
+        prepare(
+            "sql/dispatch/settle.sql",
+            Map.of(
+                "refused", "{" + event + "}",
+                "errors", "{no}",
+                "${properties:twinbox.dispatch.max-attempts}", "1")));
+  }
+
+  @Test
   void retentionDeletesPayloadsOfOldPublishedEventsOnly() {
     for (String payload : List.of("old", "published lately", "young", "queued again", "dead")) {
       put(payload);
