@@ -7,6 +7,8 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.route.sql.tree.Effects.Access;
 import io.twinbox.route.sql.tree.Effects.Action;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -137,7 +139,7 @@ public final class Catalog {
                 row.getString("family"),
                 row.getBoolean("is_view"),
                 List.of((String[]) row.getArray("columns").getArray()),
-                Set.of((Integer[]) row.getArray("derived_columns").getArray()),
+                derivedColumns(row),
                 Stream.of((String[]) row.getArray("unique_keys").getArray())
                     .map(key ->
                         Splitter.on(' ').splitToStream(key).map(Integer::valueOf).collect(toSet()))
@@ -148,6 +150,15 @@ public final class Catalog {
     return query("table", table, name.oid(), name.schema(), name.name()).stream()
         .findAny()
         .orElse(new Table(0, written, written, false, List.of(), Set.of(), List.of(), null, false));
+  }
+
+  private static Set<Integer> derivedColumns(ResultSet table) throws SQLException {
+    boolean setsAny =
+        Stream.of((String[]) table.getArray("trigger_sources").getArray())
+            .flatMap(source -> Words.statements(source).stream())
+            .anyMatch(Words::usesWholeRow);
+    return Set.of(
+        (Integer[]) table.getArray(setsAny ? "changeable_columns" : "derived_columns").getArray());
   }
 
   /**

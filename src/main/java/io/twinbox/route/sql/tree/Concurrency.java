@@ -52,8 +52,14 @@ public final class Concurrency {
           .anyMatch(key ->
               key.stream()
                   .allMatch(column -> {
-                    Set<String> given =
-                        names.apply(access.inserted().getOrDefault(column, Value.unknown()));
+                    Value inserted = access.inserted().getOrDefault(column, Value.unknown());
+                    String spelling = wanted.get(column).spelling;
+                    if (spelling != null || !isDirect()) {
+                      // A variable's name means the same only within one function.
+                      return code.equals(search.code)
+                          && Objects.equals(spelling, inserted.spelling);
+                    }
+                    Set<String> given = names.apply(inserted);
                     Set<String> searched = search.names.apply(wanted.get(column));
                     return searched.isEmpty() ? given.isEmpty() : given.containsAll(searched);
                   }));

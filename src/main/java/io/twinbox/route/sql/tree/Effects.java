@@ -58,7 +58,7 @@ final class Effects {
    *
    * @param search null unless the statement searches for rows to lock, update or delete
    * @param updated the numbers of the columns that it updates, or {@link #ANY_COLUMN}
-   * @param inserted the values of a new row's columns, as far as a tree shows them
+   * @param inserted the values of a new row's columns, as far as they are known
    */
   record Access(
       Action action,

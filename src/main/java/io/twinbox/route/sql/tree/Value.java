@@ -49,6 +49,9 @@ final class Value {
   /** Whether a null in any input makes this function's result null. */
   boolean isStrict;
 
+  /** Its words, if its statement has no tree. */
+  String spelling;
+
   Value condition;
 
   /** What the type of a parameter or a cast can hold. */

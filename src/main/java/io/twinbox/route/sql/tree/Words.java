@@ -1,8 +1,8 @@
 package io.twinbox.route.sql.tree;
 
+import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
-import com.google.common.collect.Maps;
 import io.twinbox.files.SqlText;
 import io.twinbox.route.sql.tree.Analysis.Query;
 import io.twinbox.route.sql.tree.Catalog.Name;
@@ -12,6 +12,7 @@ import io.twinbox.route.sql.tree.Effects.Access;
 import io.twinbox.route.sql.tree.Effects.Action;
 import io.twinbox.route.sql.tree.Effects.Search;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,6 +42,7 @@ record Words(String sql, List<Word> words) {
       Set.of("select", "insert", "update", "delete", "merge");
   private static final Set<String> CLAUSES =
       Set.of("from", "using", "where", "group", "order", "returning", "into");
+  private static final Set<String> ENDS_OF_VALUE = Set.of(",", "and", "for", "into", "returning");
 
   /** Splits SQL into its statements. */
   static List<Words> statements(String sql) {
@@ -203,22 +205,65 @@ record Words(String sql, List<Word> words) {
   private Access access(Action action, Table table) {
     int where = find("where").findFirst().orElse(words.size());
     int end = find("returning").findFirst().orElse(words.size());
-    IntStream fixed =
-        IntStream.range(where, end)
-            .filter(i ->
-                get(i + 1).equals("=")
-                    && words.get(i).depth() == words.get(where).depth()
-                    && !has("or"));
-    Search search =
-        new Search(
-            columns(table, IntStream.range(where, end)),
-            Maps.toMap(columns(table, fixed), _ -> Value.unknown()));
+    Map<Integer, Value> fixed = new HashMap<>();
+    for (int i = where; i < end && !has("or"); i++) {
+      if (get(i + 1).equals("=") && words.get(i).depth() == words.get(where).depth()) {
+        Value value = valueAt(i + 2);
+        columns(table, IntStream.of(i)).forEach(column -> fixed.put(column, value));
+      }
+    }
+    Search search = new Search(columns(table, IntStream.range(where, end)), fixed);
     return new Access(
         action,
         table,
         action.writes() && !action.inserts() ? search : null,
         action == Action.UPDATE ? columns(table, assigned()) : Access.ANY_COLUMN,
-        Map.of());
+        inserted(table));
+  }
+
+  /** Returns the first row of an INSERT's VALUES, by the numbers of the columns. */
+  private Map<Integer, Value> inserted(Table table) {
+    int values = find("values").findFirst().orElse(words.size());
+    List<Integer> named = items(find("into").findFirst().orElse(0), values);
+    List<Integer> row = items(values, words.size());
+    Map<Integer, Value> inserted = new HashMap<>();
+    for (int i = 0; i < (named.isEmpty() ? row.size() : Math.min(named.size(), row.size())); i++) {
+      int column = named.isEmpty() ? i : table.columns().indexOf(unquoted(named.get(i)));
+      inserted.put(column + 1, valueAt(row.get(i)));
+    }
+    return inserted;
+  }
+
+  /** Returns where the items begin, in the first brackets between two words. */
+  private List<Integer> items(int from, int until) {
+    return IntStream.range(from, until)
+        .dropWhile(i -> !get(i - 1).equals("("))
+        .takeWhile(i -> words.get(i).depth() > words.get(from).depth())
+        .filter(i -> words.get(i).depth() == words.get(from).depth() + 1)
+        .filter(i -> Set.of("(", ",").contains(get(i - 1)))
+        .boxed()
+        .toList();
+  }
+
+  /** Returns an item of a list, or one side of a condition, which is known only by its spelling. */
+  private Value valueAt(int start) {
+    Value value = Value.unknown();
+    value.spelling =
+        words.stream()
+            .skip(start)
+            .takeWhile(it ->
+                it.depth() - (ENDS_OF_VALUE.contains(it.text()) ? 1 : 0)
+                    >= words.get(start).depth())
+            .map(it -> it.text().equals("'") ? sql.substring(it.start(), it.end()) : it.text())
+            .collect(joining(" "));
+    return value;
+  }
+
+  /** Returns whether a trigger uses its row as a whole, and so may change any of its columns. */
+  boolean usesWholeRow() {
+    return find("new")
+        .anyMatch(i ->
+            !get(i + 1).equals(".") && !(get(i - 1).equals("return") && i + 1 == words.size()));
   }
 
   /** Returns the words that may be on the left side of an assignment, as in SET (a, b) = …. */

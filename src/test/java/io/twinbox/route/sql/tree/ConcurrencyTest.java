@@ -70,7 +70,11 @@ class ConcurrencyTest {
         CREATE TABLE card (id int PRIMARY KEY, balance int, fees int, is_empty bool GENERATED ALWAYS AS (balance = 0) STORED);
         CREATE TABLE loan (id int PRIMARY KEY, balance int, fees int, owner int, is_paid bool);
         CREATE FUNCTION derive() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN new.is_paid := new.balance = new.id; RETURN new; END';
-        CREATE TRIGGER derive BEFORE UPDATE ON loan FOR EACH ROW EXECUTE FUNCTION derive()
+        CREATE TRIGGER derive BEFORE UPDATE ON loan FOR EACH ROW EXECUTE FUNCTION derive();
+        CREATE TABLE lease (LIKE loan INCLUDING ALL);
+        CREATE FUNCTION settled(lease) RETURNS lease RETURN $1;
+        CREATE FUNCTION settle() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN settled(new); END';
+        CREATE TRIGGER settle BEFORE UPDATE ON lease FOR EACH ROW EXECUTE FUNCTION settle()
         """);
     session = database.getConnection();
   }
@@ -122,6 +126,7 @@ class ConcurrencyTest {
         "INSERT INTO account VALUES (?a), (?b) ON CONFLICT DO NOTHING; SELECT FROM account WHERE id = ?b FOR UPDATE",
         "INSERT INTO account VALUES (?a) ON CONFLICT DO NOTHING; INSERT INTO account VALUES (?b) ON CONFLICT DO NOTHING; SELECT FROM account WHERE id = ?a FOR UPDATE",
         "SELECT balance FROM loan WHERE id = ? FOR UPDATE; UPDATE loan SET balance = ? WHERE owner = ?",
+        "SELECT balance FROM lease WHERE id = ? FOR UPDATE; UPDATE lease SET balance = ? WHERE id = ?",
         "SELECT pg_advisory_xact_lock(1); INSERT INTO audit SELECT price FROM \"order\"",
         "CREATE TEMP TABLE x (id int); INSERT INTO audit SELECT id FROM x"
       })
@@ -150,6 +155,7 @@ class ConcurrencyTest {
         "INSERT INTO account VALUES (?a) ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = ?b -- allowNoRows",
         "UPDATE card SET balance = ? WHERE id = ?; UPDATE card SET fees = fees + 1 WHERE is_empty",
         "UPDATE loan SET balance = ? WHERE id = ?; UPDATE loan SET fees = fees + 1 WHERE is_paid",
+        "UPDATE lease SET balance = ? WHERE id = ?; UPDATE lease SET fees = fees + 1 WHERE is_paid",
         "INSERT INTO room VALUES (1); INSERT INTO audit VALUES (1)"
       })
   void anyOtherHandlerRunsOneMessageAtATime(String handler) throws SQLException {
@@ -175,6 +181,9 @@ class ConcurrencyTest {
           READ_COMMITTED | UPDATE account SET balance = balance + 1; DELETE FROM audit; RAISE NOTICE USING HINT = 'a'
           READ_COMMITTED | INSERT INTO account VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = 1, owner = 2
           READ_COMMITTED | INSERT INTO account VALUES (n) ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = n
+          READ_COMMITTED | INSERT INTO account (owner, id) VALUES (abs(n), abs(n) + 1) ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = ABS(n)+1 AND is_open
+          ONE_AT_A_TIME  | INSERT INTO account (owner, id) VALUES (n, n + 1) ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = n
+          ONE_AT_A_TIME  | INSERT INTO account SELECT n + 1 ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = n
           READ_COMMITTED | INSERT INTO audit SELECT price FROM "order"
           """)
   void aFunctionIsJudgedByItsWordsHoweverItIsReached(Mode mode, String body) throws SQLException {
