@@ -120,8 +120,9 @@ public record Booking(List<Request> requests) {
       boolean handlerWrites,
       AsyncProcessor target) {
     boolean reads = readsResponse(step, camel);
-    boolean books = !handlerWrites || reads || writes(step, camel);
     SqlEndpoint sql = sqlOf(step, camel);
+    boolean writes = sql == null ? writes(step, camel) : !SqlModel.isLookup(sql.getQuery(), true);
+    boolean books = !handlerWrites || reads || writes;
     AsyncProcessor decision = watchDecision(step, camel, target);
     return !books && sql == null
         ? decision

@@ -71,6 +71,8 @@ class BookingTest extends TwinboxTest {
           """
           false | to: {uri: 'sql:WITH a AS (TABLE booked) SELECT 1 FROM a', variableReceive: a}
           false | to: 'sql:SELECT type FROM booked'
+          false | to: 'sql:SELECT count(*) FROM booked'
+          true  | to: 'sql:SELECT book() FROM unnest(ARRAY[1])'
           true  | to: {uri: 'sql:SELECT book() FROM unnest(ARRAY[1])', variableReceive: a}
           true  | setBody: {simple: '${exchange.getVariable("response")}'}
           true  | filter: {constant: false, note: on purpose, steps: [WRITE]}
