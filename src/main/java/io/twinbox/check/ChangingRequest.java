@@ -4,8 +4,8 @@ import io.twinbox.call.walk.Request;
 import io.twinbox.call.walk.Symbols;
 
 /**
- * The URL or the body of a POST or PATCH has a random value or the time. If the service takes its
- * key from there, it acts twice on a repeat.
+ * The URL or the body of a POST or PATCH, or the path of a PUT, has a random value or the time. If
+ * the service takes its key from there, it acts twice on a repeat.
  *
  * <pre>{@code
  * refused call: setBody: {simple: "${map(customerTransactionId, ${uuid})}"}

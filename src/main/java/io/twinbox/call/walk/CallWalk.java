@@ -270,10 +270,7 @@ public final class CallWalk {
   }
 
   private void add(Request found) {
-    boolean needsKey =
-        found.needsKey()
-            && found.hasEffect()
-            && !found.hasMethod("GET", "HEAD", "PUT", "DELETE", "OPTIONS");
+    boolean needsKey = found.needsKey() && found.hasEffect() && !found.isIdempotent();
     previous = found.with(needsKey, needsKey && earlier.stream().anyMatch(found::collidesWith));
     all.add(previous);
     earlier.add(previous);

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.apache.camel.Exchange;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.util.StringHelper;
 
 /**
  * An HTTP request that a call can send. Its texts are {@link Symbols}, in which | separates what
@@ -62,6 +63,12 @@ public record Request(
   /** Returns whether it may do more than read, or fetch a token. */
   public boolean hasEffect() {
     return !hasMethod("GET", "HEAD") && !IdempotencyKeys.fetchesToken(url, body);
+  }
+
+  /** Returns whether a repeat does no harm. A PUT to another path creates a second resource. */
+  boolean isIdempotent() {
+    return hasMethod("GET", "HEAD", "PUT", "DELETE", "OPTIONS")
+        && !(method.contains("PUT") && StringHelper.before(url, "?").contains(Symbols.CHANGES));
   }
 
   /**

@@ -152,7 +152,9 @@ class KeysTest extends CallRouteFixture {
         .extracting(Finding::rule)
         .containsExactly(rule);
     assertThat(mistakes(route(steps + " ;; to: {uri: PROVIDER/a, note: On purpose}"))).isEmpty();
-    assertThat(mistakes(route(steps + " ;; $POST?httpMethod=PUT"))).isEmpty();
+    assertThat(mistakes(route(steps + " ;; $POST?httpMethod=PUT")))
+        .as("a PUT may be repeated, unless its path changes")
+        .hasSize(steps.contains("CamelHttpPath") ? 1 : 0);
     for (String note : List.of("For reconciliation purposes", "Not on purpose")) {
       assertThat(mistakes(route(steps + " ;; to: {uri: PROVIDER/a, note: " + note + "}")))
           .hasSize(1);
