@@ -171,8 +171,8 @@ final class MisleadingExpression implements Rule.Waivable {
           "`replace` takes its first two arguments as they are written",
           "Write a template, such as `Dear ${body[name]}`, or replace in SQL.");
     }
-    if (part.is("split") && !part.parts().isEmpty()) {
-      checkSeparator(part.parts().getLast().unquoted(), place);
+    if (part.is("split")) {
+      part.parts().forEach(it -> checkSeparator(it.unquoted(), place));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.twinbox.expression;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
@@ -65,6 +67,19 @@ public final class ExprReader {
 
   /** The functions that search the body, unless their first argument names another input. */
   private static final List<String> QUERIES = List.of("jq", "jsonpath", "simpleJsonpath", "xpath");
+
+  /** The functions that work on the body, unless an argument gives them another value. */
+  private static final List<String> OF_BODY =
+      Splitter.on(CharMatcher.whitespace())
+          .omitEmptyStrings()
+          .splitToList(
+              """
+              abs average base64Decode base64Encode capitalize ceil collate concat contains convertTo
+              distinct floor hash htmlClean htmlDecode htmlParse isAlpha isAlphaNumeric isEmpty
+              isNumeric join kindOfType length lowercase max min normalizeWhitespace quote replace
+              reverse safeQuote shuffle size skip sort split substring substringAfter substringBefore
+              substringBetween sum toJson toPrettyJson trim unquote uppercase
+              """);
 
   /** Matches an input without braces. In a date, an offset and a format may follow. */
   private static final Pattern INPUT =
@@ -216,6 +231,8 @@ public final class ExprReader {
       arguments.set(0, condition(arguments.getFirst().source(), false));
     } else if ((QUERIES.contains(name) || name.startsWith("date")) && !arguments.isEmpty()) {
       addInput(arguments, QUERIES.contains(name));
+    } else if (OF_BODY.contains(name) && arguments.stream().allMatch(Text.class::isInstance)) {
+      arguments.add(IMPLIED_BODY);
     }
     return new Call(source, name, List.copyOf(arguments), path(tail.substring(end)));
   }
