@@ -12,13 +12,13 @@ unequal AS (
          CASE WHEN is_nan THEN 'NaN'
               -- A group is outside the period if it has begun later, and the ledger lacks it for a reason. A reload makes old rows look new, so an
               -- earlier run must not have seen it either.
-              WHEN :may_be_later AND watermark >= :settled AND is_missing AND first_watermark >= :period_until AND watermark >= :applied_until
+              WHEN :may_be_later AND watermark >= :settled AND is_unbooked AND first_watermark >= :period_until AND watermark >= :applied_until
                    AND (since < :period_until) IS NOT TRUE THEN 'later'
               WHEN watermark >= :settled THEN 'left out'
               WHEN is_missing AND watermark < CAST(:consumer_origin AS timestamptz) AND watermark < :from THEN 'earlier'
               ELSE 'different' END
   FROM (SELECT names, hashtextextended(CAST(names AS text), 0) AS hash, bool_or(is_nan) AS is_nan, count(postgres) = 0 AS is_missing,
-               max(watermark) AS watermark, min(first_watermark) AS first_watermark
+               bool_and(coalesce(postgres, 0) = 0) AS is_unbooked, max(watermark) AS watermark, min(first_watermark) AS first_watermark
         FROM summed
         WHERE names IN (SELECT names FROM summed WHERE differs OR is_nan)
         GROUP BY names) AS found

@@ -260,6 +260,16 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
+  void aLaterGroupIsOutsideThePeriodIfTheLedgerListsItWithZero() throws Exception {
+    totals(
+        "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
+        "SELECT customer, sum(amount) AS total FROM booking GROUP BY 1");
+    row("prepaid", "EUR", "5000", "0", "2072-01-01T00:00:00Z");
+
+    assertResult("balanced", ago(240), "--scheduled");
+  }
+
+  @Test
   void aBookedGroupThatIsDatedInTheFutureCountsAsLeftOutToo() throws Exception {
     settings.put("twinbox.consumer", "ledger");
     totals(
