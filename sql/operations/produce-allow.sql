@@ -3,4 +3,5 @@
 -- @events=  The maximum number of new events for that run. 0 cancels an earlier allowance
 -- @reason   Your reason, such as an incident number; kept in the audit trail
 -- @amount=  The most that their amounts may add up to, such as 250000.50
-SELECT produce_allow(:topic, :source, :events, :amount, :reason) AS allowed_events, CAST(:amount AS numeric) AS allowed_amount
+SELECT allowed_events, CASE WHEN allowed_events IS NOT DISTINCT FROM CAST(:events AS bigint) THEN CAST(:amount AS numeric) END AS allowed_amount
+FROM produce_allow(:topic, :source, :events, :amount, :reason) AS allowed_events

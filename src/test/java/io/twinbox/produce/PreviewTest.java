@@ -241,6 +241,7 @@ ORDER BY currency
     assertThat(queued()).hasSize(3);
     sale("next", "101", AT);
     twinbox(advice[3] + "-amounts --yes");
+    assertThat(out.toString()).contains("allowed_amount").doesNotContain("200.005");
     assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("adds up to 101");
   }
 
