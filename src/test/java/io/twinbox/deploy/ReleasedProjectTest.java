@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
-/** Tests that the projects of Twinbox 0.11.0 still work. */
+/** Tests that the projects of Twinbox 0.12.0 still work. */
 @Tag("slow")
 class ReleasedProjectTest {
 
-  private static final String RELEASE = "dd58a414";
+  private static final String RELEASE = "81dbe11c";
   private static final TwinboxDev DEV = new TwinboxDev();
 
   @TempDir private Path folder;
@@ -41,12 +41,8 @@ class ReleasedProjectTest {
   void anUpdatedProjectPassesItsChecksAndKeepsItsKubernetesObjects() throws IOException {
     Path project = folder.resolve("shop");
     FileSystemUtils.copyRecursively(
-        Path.of("src/test/resources/released/dd58a41-project"), project);
+        Path.of("src/test/resources/released/81dbe11-project"), project);
     extract(project.resolve("deploy/twinbox"), "k8s", "deploy", "sql/roles");
-    ShopCopy.edit(
-        project.resolve("topics/orders/topic.properties"),
-        "#twinbox.produce.from=",
-        "twinbox.produce.from=2026-01-01T00:00:00Z");
     List<String> objects = objects(project);
 
     run(project, "check", "--strict");

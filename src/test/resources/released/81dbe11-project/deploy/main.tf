@@ -19,6 +19,8 @@ module "twinbox" {
   topics = {
     orders = {
       datasets = ["shop"]
+
+      reconcile = true
     }
   }
 

@@ -7,6 +7,7 @@ resources:
   - ../../deploy/twinbox/k8s/processes/maintain
 components:
   - ../../deploy/twinbox/k8s/components/monitoring
+  - ../../deploy/twinbox/k8s/components/reconcile
 transformers:
   - ../../deploy/twinbox/k8s/names
 configMapGenerator:
