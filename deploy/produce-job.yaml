@@ -21,7 +21,7 @@ spec:
           timeoutSeconds: "7200"
           containers:
             - name: twinbox
-              image: europe-docker.pkg.dev/my-project/twinbox/twinbox:0.12.0
+              image: europe-docker.pkg.dev/my-project/twinbox/twinbox:0.13.0
               env:
                 - name: TWINBOX_ROUTES
                   value: produce

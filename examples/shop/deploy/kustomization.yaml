@@ -14,7 +14,7 @@ transformers:
   - ../../../k8s/project/registry
   - ../../../k8s/project/keda
 images:
-  - {name: twinbox, newName: europe-docker.pkg.dev/PROJECT/twinbox/twinbox, newTag: 0.12.0}
+  - {name: twinbox, newName: europe-docker.pkg.dev/PROJECT/twinbox/twinbox, newTag: 0.13.0}
 # Enough for about 10 events per second. For more, remove this patch: each pod then requests 250m (docs/benchmarks.md#size-your-system).
 patches:
   - target: {kind: Deployment, labelSelector: app.kubernetes.io/name=twinbox}

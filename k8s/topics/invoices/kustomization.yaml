@@ -30,7 +30,7 @@ transformers:
 images:
   - name: twinbox
     newName: europe-docker.pkg.dev/PROJECT/twinbox/twinbox
-    newTag: 0.12.0
+    newTag: 0.13.0
 configMapGenerator:
   - name: environment
     behavior: merge

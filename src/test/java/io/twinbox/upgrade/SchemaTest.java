@@ -108,7 +108,16 @@ class SchemaTest extends TwinboxTest {
             entry("V68__unknown_keys_with_commas.sql", 1149834383),
             entry("V69__limits_and_cost.sql", -252889271),
             entry("V70__advice_and_links.sql", -713015870),
-            entry("V71__mark_doubt_once.sql", 437100232));
+            entry("V71__mark_doubt_once.sql", 437100232),
+            entry("V72__drop_unused_views.sql", 1160708727),
+            entry("V73__proof_and_amounts.sql", 1523394701),
+            entry("V74__repairs_as_shown.sql", 1338398218),
+            entry("V75__lost_attempts_and_names.sql", -190948052),
+            entry("V76__short_pause_names.sql", 801539010),
+            entry("V77__webhooks.sql", 1548368107),
+            entry("V78__cheaper_calls.sql", 2043361162),
+            entry("V79__group_marks.sql", -1141498035),
+            entry("V80__rejected_at.sql", -1890782525));
   }
 
   /** Logical replication copies rows but not sequences, so a moved database has stale sequences. */

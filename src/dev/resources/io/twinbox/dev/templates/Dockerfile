@@ -1,5 +1,5 @@
 # Twinbox's image with this project. Build it in the project's folder: docker build -f %DEPLOY%/Dockerfile .
-ARG TWINBOX=twinbox:0.12.0
+ARG TWINBOX=twinbox:0.13.0
 FROM ${TWINBOX}
 # lib may not exist, and COPY needs at least one file.
 COPY --chown=10001 %DEPLOY%/Dockerfile li[b]/*.jar /etc/twinbox/project/lib/
