@@ -68,18 +68,19 @@ public final class ExprReader {
   /** The functions that search the body, unless their first argument names another input. */
   private static final List<String> QUERIES = List.of("jq", "jsonpath", "simpleJsonpath", "xpath");
 
-  /** The functions that work on the body, unless an argument gives them another value. */
-  private static final List<String> OF_BODY =
-      Splitter.on(CharMatcher.whitespace())
-          .omitEmptyStrings()
-          .splitToList(
+  /** The functions that work on the body if they have at most 0, 1 and 2 arguments. */
+  private static final List<List<String>> OF_BODY =
+      Stream.of(
               """
-              abs average base64Decode base64Encode capitalize ceil collate concat contains convertTo
-              distinct floor hash htmlClean htmlDecode htmlParse isAlpha isAlphaNumeric isEmpty
-              isNumeric join kindOfType length lowercase max min normalizeWhitespace quote replace
-              reverse safeQuote shuffle size skip sort split substring substringAfter substringBefore
-              substringBetween sum toJson toPrettyJson trim unquote uppercase
-              """);
+              abs average base64Decode base64Encode capitalize ceil distinct floor htmlClean
+              htmlDecode htmlParse isAlpha isAlphaNumeric isEmpty isNumeric kindOfType length
+              lowercase max min normalizeWhitespace quote reverse safeQuote shuffle size sort sum
+              toJson toPrettyJson trim unquote uppercase
+              """,
+              "collate concat contains convertTo skip split substringAfter substringBefore",
+              "join replace substring substringBetween")
+          .map(Splitter.on(CharMatcher.whitespace()).omitEmptyStrings()::splitToList)
+          .toList();
 
   /** Matches an input without braces. In a date, an offset and a format may follow. */
   private static final Pattern INPUT =
@@ -231,7 +232,8 @@ public final class ExprReader {
       arguments.set(0, condition(arguments.getFirst().source(), false));
     } else if ((QUERIES.contains(name) || name.startsWith("date")) && !arguments.isEmpty()) {
       addInput(arguments, QUERIES.contains(name));
-    } else if (OF_BODY.contains(name) && arguments.stream().allMatch(Text.class::isInstance)) {
+    } else if (arguments.stream().allMatch(Text.class::isInstance)
+        && OF_BODY.stream().skip(arguments.size()).anyMatch(names -> names.contains(name))) {
       arguments.add(IMPLIED_BODY);
     }
     return new Call(source, name, List.copyOf(arguments), path(tail.substring(end)));

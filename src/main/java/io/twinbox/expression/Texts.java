@@ -178,7 +178,7 @@ public final class Texts {
       case Map<?, ?> _ ->
           throw new IllegalArgumentException(
               "The request was not sent, because %s is an object, and text is needed there. Insert its fields one by one. In JSON, leave out the quotes around it. To keep it for later steps, use a variable"
-                  .formatted(name));
+                  .formatted(name.isEmpty() ? "the body" : name));
       case Collection<?> items -> items.forEach(item -> requireText(item, name));
       case Draft draft -> requireText(draft.pieces(), name);
       case Value inserted -> requireText(inserted.object(), name);

@@ -45,6 +45,7 @@ class AsWrittenTest extends CallRouteFixture {
           $FORM ;; setBody: {constant: '{"a": 1}'} ;; unmarshal: {json: {}} ;; $DELETE | DELETE /a a=1
           $BODY ;; to: PROVIDER/b?httpMethod=GET ;; $DELETE          | DELETE /a {"invoice_now":"true"}
           $FORM ;; $DELETE                                           | DELETE /a
+          setBody: {constant: a-b} ;; setBody: {simple: '<n>${trim()} ${replace(-,+)}${uppercase(c)}</n>'} ;; $POST | POST /a <n>a-b a+bC</n>
           $BODY ;; to: {uri: PROVIDER/b, variableReceive: b} ;; $DELETE | DELETE /a
           $BODY ;; to: sql:SELECT 1 AS id ;; $DELETE                 | DELETE /a
           setBody: {simple: '${body[lines]}'} ;; split: {simple: '${body}', steps: [to: 'PROVIDER/a?httpMethod=DELETE']} | DELETE /a
@@ -84,6 +85,7 @@ class AsWrittenTest extends CallRouteFixture {
           setBody: {simple: '${body[amount]}'} ;; to: dataformat:jackson:marshal  | is null
           setBody: {simple: '<n>${body[lines][0]}</n>'}                           | is an object
           setHeader: {name: Content-Type, constant: 'application/x-www-form-urlencoded; charset=ISO-8859-1'} ;; setVariable: {name: a, simple: '${uppercase(ü)}'} ;; setBody: {simple: 'a=${variable.a}'} | with `map`
+          setBody: {simple: '<n>${trim()}</n>'}                                   | the body is an object
           marshal: {json: {}, variableSend: none}                                 | is null
           $FORM                                                                   | a field that is null
           $FORM ;; setBody: {simple: '${map(lines, ${body[lines]})}'}             | a field that is null
