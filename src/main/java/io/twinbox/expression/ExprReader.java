@@ -232,8 +232,7 @@ public final class ExprReader {
       arguments.set(0, condition(arguments.getFirst().source(), false));
     } else if ((QUERIES.contains(name) || name.startsWith("date")) && !arguments.isEmpty()) {
       addInput(arguments, QUERIES.contains(name));
-    } else if (arguments.stream().allMatch(Text.class::isInstance)
-        && OF_BODY.stream().skip(arguments.size()).anyMatch(names -> names.contains(name))) {
+    } else if (OF_BODY.stream().skip(arguments.size()).anyMatch(names -> names.contains(name))) {
       arguments.add(IMPLIED_BODY);
     }
     return new Call(source, name, List.copyOf(arguments), path(tail.substring(end)));

@@ -66,7 +66,7 @@ class ExprTest {
           ${env.NICK} ?: ${body[name]}                          ; body                    ; false
           ${xpath(variable:a,/b)} ${simpleJsonpath(c)}          ; variable.a body         ; false
           ${date:header.a-1h:HH:mm} ${date:now:HH}              ; header.a                ; false
-          ${trim()} ${substring(2)} ${trim(${header.a})} ${uuid()} ; body body header.a   ; false
+          ${trim()} ${trim(a)} ${concat(${header.a})} ; body header.a body ; false
           ${env.NICK} ?: 'header.a'                             ; ``                      ; true
           ${properties:price.${header.plan}:0}                  ; header.plan             ; true
           ${header.CamelHttpPath.concat(${body})}               ; header.CamelHttpPath body ; false
