@@ -12,6 +12,7 @@ import io.twinbox.route.sql.SqlParameters;
 import io.twinbox.route.sql.tree.SqlModel;
 import java.sql.Connection;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ public record Booking(List<Request> requests) {
 
   /** What the handler has done with a message that has to be booked. */
   private static final class Progress {
+    final Set<NamedNode> ran = new HashSet<>();
     boolean isBooked;
     int unwaivedDecisions;
   }
@@ -113,16 +115,18 @@ public record Booking(List<Request> requests) {
             && value.all(Expr.Text.class).anyMatch(it -> it.unquoted().equals("response")));
   }
 
-  /** Wraps a step of a handler. A handler that never writes has nothing to skip. */
+  /** Wraps a step of a handler. If every step that may write has run, nothing was skipped. */
   static AsyncProcessor watch(
       ProcessorDefinition<?> step,
       CamelContext camel,
-      boolean handlerWrites,
+      List<ProcessorDefinition<?>> writes,
       AsyncProcessor target) {
     boolean reads = readsResponse(step, camel);
     SqlEndpoint sql = sqlOf(step, camel);
-    boolean writes = sql == null ? writes(step, camel) : !SqlModel.isLookup(sql.getQuery(), true);
-    boolean books = !handlerWrites || reads || writes;
+    boolean books =
+        writes.isEmpty()
+            || reads
+            || (sql == null ? writes(step, camel) : !SqlModel.onlySelects(sql.getQuery()));
     AsyncProcessor decision = watchDecision(step, camel, target);
     return !books && sql == null
         ? decision
@@ -132,7 +136,9 @@ public record Booking(List<Request> requests) {
               ResponseText.requireIntact(reads ? exchange.getVariable("response") : null);
               if (exchange.getProperty(PROPERTY) instanceof Progress progress
                   && !progress.isBooked) {
-                progress.isBooked = books || callsVolatileFunction(sql);
+                progress.ran.add(step);
+                progress.isBooked =
+                    books || progress.ran.containsAll(writes) || callsVolatileFunction(sql);
               }
             });
   }

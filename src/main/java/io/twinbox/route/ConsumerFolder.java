@@ -255,13 +255,15 @@ public final class ConsumerFolder {
       inTransaction.addAll(part.kind().inTransaction ? guard.statements : List.of());
     }
     Set<String> ids = new HashSet<>();
-    Boolean booksCall =
+    List<ProcessorDefinition<?>> writes =
         mistakes.isEmpty() && parts.containsKey(RouteFile.CALL)
-            ? Steps.of(handlerDefinitions()).stream().anyMatch(it -> Booking.writes(it, camel))
+            ? Steps.of(handlerDefinitions()).stream()
+                .filter(it -> Booking.writes(it, camel))
+                .toList()
             : null;
     for (RouteDefinition route : all(ReachableRoutes::routes)) {
       route.addInterceptStrategy(
-          new GuardedSteps(has(RouteFile.HANDLE, route), has(RouteFile.CALL, route), booksCall));
+          new GuardedSteps(has(RouteFile.HANDLE, route), has(RouteFile.CALL, route), writes));
       if (route.getId() != null && !ids.add(route.getId())) {
         String problem = "another route has the id `%s`, and this one would replace it";
         mistakes.add(

@@ -33,9 +33,9 @@ import org.apache.camel.support.processor.DelegateAsyncProcessor;
  * Wraps each step of a route in a {@link GuardedStep}. The flags say whether the route belongs to
  * the handler, to the call to an external service, or to both.
  *
- * @param booksCall whether the handler writes, or null if the consumer has no call
+ * @param writes the handler's steps that may write, or null if there is no call to book
  */
-record GuardedSteps(boolean inHandler, boolean inCall, Boolean booksCall)
+record GuardedSteps(boolean inHandler, boolean inCall, List<ProcessorDefinition<?>> writes)
     implements InterceptStrategy {
 
   private static final Pattern SQL_FILE =
@@ -68,8 +68,8 @@ record GuardedSteps(boolean inHandler, boolean inCall, Boolean booksCall)
     }
     AsyncProcessor own = StepResults.watch(camel, step, guard(camel, step, target, inHandler));
     AsyncProcessor guarded =
-        inHandler && booksCall != null && step instanceof ProcessorDefinition<?> it
-            ? Booking.watch(it, camel, booksCall, own)
+        inHandler && writes != null && step instanceof ProcessorDefinition<?> it
+            ? Booking.watch(it, camel, writes, own)
             : own;
     if (!(inHandler && inCall)) {
       return guarded;

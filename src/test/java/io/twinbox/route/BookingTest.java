@@ -72,6 +72,9 @@ class BookingTest extends TwinboxTest {
           false | to: {uri: 'sql:WITH a AS (TABLE booked) SELECT 1 FROM a', variableReceive: a}
           false | to: 'sql:SELECT type FROM booked'
           false | to: 'sql:SELECT count(*) FROM booked'
+          false | to: 'sql:SELECT pg_advisory_xact_lock(abs(1))'
+          true  | to: 'sql:SELECT pg_notify(current_user, current_user)'
+          false | choice: {when: [{constant: false, note: on purpose, steps: [log: a]}, {constant: false, steps: [WRITE]}]}
           true  | to: 'sql:SELECT book() FROM unnest(ARRAY[1])'
           true  | to: {uri: 'sql:SELECT book() FROM unnest(ARRAY[1])', variableReceive: a}
           true  | setBody: {simple: '${exchange.getVariable("response")}'}
@@ -86,20 +89,26 @@ class BookingTest extends TwinboxTest {
       boolean isBooked, String step, @TempDir Path dir) throws IOException {
     jdbc.execute(
         "CREATE TABLE booked (type text); CREATE FUNCTION book() RETURNS void LANGUAGE sql AS 'INSERT INTO booked VALUES (1)'");
+    String handler = "- %s\n- filter: {constant: false, steps: [WRITE]}".formatted(step);
+
+    assertThat(books(handler.replace("WRITE", "to: 'sql:INSERT INTO booked VALUES (1)'"), dir))
+        .isEqualTo(isBooked);
+  }
+
+  @Test
+  void aHandlerThatOnlyReadsHasSkippedNothing(@TempDir Path dir) throws IOException {
+    assertThat(books("- to: sql:SELECT count(*) FROM pg_am\n- to: sql:SELECT 1", dir)).isTrue();
+  }
+
+  private boolean books(String handler, Path dir) throws IOException {
     Files.writeString(
         dir.resolve("call.camel.yaml"),
         "- from: {uri: 'direct:call', steps: [filter: {constant: true, steps: [to: 'https://pay.example']}]}");
     try (Handlers handlers = new Handlers(new MockEnvironment(), jdbc.getDataSource())) {
-      handlers.load(
-          dir,
-          "- %s\n- filter: {constant: false, steps: [WRITE]}"
-              .formatted(step)
-              .replace("WRITE", "to: 'sql:INSERT INTO booked VALUES (1)'"));
-
+      handlers.load(dir, handler);
       Exchange result = handlers.run(it -> Booking.expect(it, true));
-
       assertThat(result.getException()).isNull();
-      assertThat(Booking.isMissing(result)).isNotEqualTo(isBooked);
+      return !Booking.isMissing(result);
     }
   }
 

@@ -213,11 +213,13 @@ public final class Steps {
     return List.of(kinds).contains(step.getShortName());
   }
 
-  /** Returns whether the note of a step, or of a `when` in it, waives the rules that allow it. */
+  /**
+   * Returns whether the note of a step, or of each `when` in it, waives the rules that allow it.
+   */
   public static boolean isWaived(ProcessorDefinition<?> step) {
     return Waiver.isIn(step.getNote())
         || (step instanceof ChoiceDefinition choice
-            && choice.getWhenClauses().stream().anyMatch(when -> Waiver.isIn(when.getNote())));
+            && choice.getWhenClauses().stream().allMatch(when -> Waiver.isIn(when.getNote())));
   }
 
   /** Decorates an expression without changing the source text that the console shows. */

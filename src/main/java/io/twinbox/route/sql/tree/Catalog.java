@@ -156,7 +156,7 @@ public final class Catalog {
     boolean setsAny =
         Stream.of((String[]) table.getArray("trigger_sources").getArray())
             .flatMap(source -> Words.statements(source).stream())
-            .anyMatch(Words::usesWholeRow);
+            .anyMatch(Words::replacesRow);
     return Set.of(
         (Integer[]) table.getArray(setsAny ? "changeable_columns" : "derived_columns").getArray());
   }

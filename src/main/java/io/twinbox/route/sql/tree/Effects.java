@@ -99,7 +99,12 @@ final class Effects {
   /** Whether it runs code that cannot be read in advance, such as a string that it has built. */
   boolean isOpaque;
 
+  /** Whether it calls a function that PostgreSQL allows to have an effect, other than a lock. */
+  boolean callsVolatile;
+
   void call(Routine routine) {
+    callsVolatile |=
+        !routine.isStable() && !(routine.isBuiltIn() && routine.name().contains("advisory"));
     if (routine.isBuiltIn()) {
       takesLock |= routine.name().contains("advisory") && !routine.name().contains("unlock");
     } else {

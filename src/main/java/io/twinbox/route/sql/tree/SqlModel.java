@@ -156,9 +156,12 @@ public final class SqlModel {
 
   /** Returns whether the SQL calls a function that PostgreSQL allows to write. */
   public boolean callsVolatileFunction() {
-    return statements.stream()
-        .flatMap(it -> it.effects().calls.stream())
-        .anyMatch(it -> !it.isStable());
+    return statements.stream().anyMatch(it -> it.effects().callsVolatile);
+  }
+
+  /** Returns whether only a function that the SQL calls could write. */
+  public static boolean onlySelects(String sql) {
+    return Words.statements(sql).stream().allMatch(Words::onlySelects);
   }
 
   /** Judges SQL by its words, which needs no database. See {@link Words#isLookup}. */

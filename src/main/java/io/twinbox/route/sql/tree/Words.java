@@ -42,6 +42,8 @@ record Words(String sql, List<Word> words) {
       Set.of("select", "insert", "update", "delete", "merge");
   private static final Set<String> CLAUSES =
       Set.of("from", "using", "where", "group", "order", "returning", "into");
+  private static final Set<String> OWN_ROW =
+      Set.of("return", "new", "old", "null", "coalesce", "(", ",", ")");
   private static final Set<String> ENDS_OF_VALUE = Set.of(",", "and", "for", "into", "returning");
 
   /** Splits SQL into its statements. */
@@ -101,11 +103,11 @@ record Words(String sql, List<Word> words) {
    * @param mayCall whether it may have brackets, and thus call a function that writes
    */
   boolean isLookup(boolean mayCall) {
-    return query("").command().equals("SELECT")
-        && has("from")
-        && !mayChangeRows()
-        && !has("delete")
-        && (mayCall || !has("("));
+    return onlySelects() && has("from") && (mayCall || !has("("));
+  }
+
+  boolean onlySelects() {
+    return query("").command().equals("SELECT") && !mayChangeRows() && !has("delete");
   }
 
   private boolean isLockingClause(int i) {
@@ -259,11 +261,16 @@ record Words(String sql, List<Word> words) {
     return value;
   }
 
-  /** Returns whether a trigger uses its row as a whole, and so may change any of its columns. */
-  boolean usesWholeRow() {
+  /** Returns whether a trigger may assign its row as a whole, or return another one. */
+  boolean replacesRow() {
     return find("new")
-        .anyMatch(i ->
-            !get(i + 1).equals(".") && !(get(i - 1).equals("return") && i + 1 == words.size()));
+            .anyMatch(i ->
+                Set.of(":", "=").contains(get(i + 1))
+                    || (Set.of("into", "for").contains(get(i - 1)) && !get(i + 1).equals(".")))
+        || words.stream()
+            .map(Word::text)
+            .dropWhile(it -> !it.equals("return"))
+            .anyMatch(it -> !OWN_ROW.contains(it));
   }
 
   /** Returns the words that may be on the left side of an assignment, as in SET (a, b) = …. */

@@ -69,7 +69,7 @@ class ConcurrencyTest {
         CREATE VIEW children AS TABLE child;
         CREATE TABLE card (id int PRIMARY KEY, balance int, fees int, is_empty bool GENERATED ALWAYS AS (balance = 0) STORED);
         CREATE TABLE loan (id int PRIMARY KEY, balance int, fees int, owner int, is_paid bool);
-        CREATE FUNCTION derive() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN new.is_paid := new.balance = new.id; RETURN new; END';
+        CREATE FUNCTION derive() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN IF new <> old THEN new.is_paid := new.balance = new.id; END IF; RETURN coalesce(new, old); END';
         CREATE TRIGGER derive BEFORE UPDATE ON loan FOR EACH ROW EXECUTE FUNCTION derive();
         CREATE TABLE lease (LIKE loan INCLUDING ALL);
         CREATE FUNCTION settled(lease) RETURNS lease RETURN $1;
