@@ -73,6 +73,7 @@ class BookingTest extends TwinboxTest {
           false | to: 'sql:SELECT type FROM booked'
           false | to: 'sql:SELECT count(*) FROM booked'
           false | to: 'sql:SELECT pg_advisory_xact_lock(abs(1))'
+          false | to: {uri: 'sql:SELECT gen_random_uuid(), clock_timestamp() FROM booked', variableReceive: a}
           true  | to: 'sql:SELECT pg_notify(current_user, current_user)'
           false | choice: {when: [{constant: false, note: on purpose, steps: [log: a]}, {constant: false, steps: [WRITE]}]}
           true  | to: 'sql:SELECT book() FROM unnest(ARRAY[1])'

@@ -99,12 +99,13 @@ final class Effects {
   /** Whether it runs code that cannot be read in advance, such as a string that it has built. */
   boolean isOpaque;
 
-  /** Whether it calls a function that PostgreSQL allows to have an effect, other than a lock. */
+  /**
+   * Whether it sends a notification, or calls a user's function that PostgreSQL allows to write.
+   */
   boolean callsVolatile;
 
   void call(Routine routine) {
-    callsVolatile |=
-        !routine.isStable() && !(routine.isBuiltIn() && routine.name().contains("advisory"));
+    callsVolatile |= routine.isBuiltIn() ? routine.name().equals("pg_notify") : !routine.isStable();
     if (routine.isBuiltIn()) {
       takesLock |= routine.name().contains("advisory") && !routine.name().contains("unlock");
     } else {
