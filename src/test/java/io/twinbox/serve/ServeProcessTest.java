@@ -139,7 +139,7 @@ class ServeProcessTest {
 
     TwinboxProcess current = processes.get(1);
     underLoad(() -> {
-      start(released.with("TWINBOX_EDITION", "0.10")).ready();
+      start(released).ready();
       services.provider.release();
       terminate(current);
     });

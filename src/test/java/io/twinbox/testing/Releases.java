@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /** Builds the last release from the git history. */
 public final class Releases {
 
-  private static final String LAST_RELEASE = "81dbe11c";
+  private static final String LAST_RELEASE = "deced163";
 
   private Releases() {}
 
@@ -41,9 +41,7 @@ public final class Releases {
   /** Returns whether the last release and this version may repeat each other's open calls. */
   public static boolean buildsTheSameRequests() throws IOException {
     Path file = Path.of("src/main/java/io/twinbox/call/RouteVersion.java");
-    return Files.readAllLines(
-            Path.of("target/released", LAST_RELEASE, "src/main/java/io/twinbox")
-                .resolve(Path.of("handler", "call", "RouteVersion.java")))
+    return Files.readAllLines(Path.of("target/released", LAST_RELEASE).resolve(file))
         .containsAll(
             Files.readAllLines(file).stream()
                 .filter(it -> it.contains("int REQUEST_RULES"))
