@@ -711,10 +711,8 @@ SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
 FROM transactional_inbox_dead_letter AS l
 -- OFFSET 0 makes PostgreSQL look up one call at a time, even if its statistics are wrong after a restore.
 CROSS JOIN LATERAL (
-  SELECT CASE WHEN i.consumer IS NULL THEN call_state(same, c) ELSE 'none' END
-  -- Select the stored message a second time, because passing the outer row "l" to call_state would needlessly load its payload.
-  FROM transactional_inbox_dead_letter AS same
-  LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
+  SELECT CASE WHEN i.consumer IS NULL THEN same.call_state ELSE 'none' END
+  FROM transactional_inbox_call_state AS same
   LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
   WHERE same.id = l.id
   OFFSET 0) AS call (state)
@@ -783,7 +781,7 @@ SELECT l.id,
          WHEN l.failures > 0 THEN 'retrying'
          ELSE 'due'
        END AS state,
-       nullif(split_part(call_state(l, c), ',', 1), 'none') AS call_state,
+       nullif(split_part(l.call_state, ',', 1), 'none') AS call_state,
        l.replay,
        nullif(l.due_at, 'infinity') AS next_attempt_at,
        l.attempts,
@@ -793,8 +791,7 @@ SELECT l.id,
        l.ordering_key,
        l.message_id,
        l.published_at
-FROM transactional_inbox_dead_letter AS l
-LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key;
+FROM transactional_inbox_call_state AS l;
 
 -- Events that Pub/Sub has rejected too many times. Later events of the same ordering key wait for them.
 CREATE VIEW outbox_dead AS
@@ -869,6 +866,36 @@ WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 
                     -- A stored result without is_excused has not looked for all faults of events, so it does not resolve them.
                     AND CASE name WHEN '' THEN is_excused IS NOT NULL ELSE until >= d.until END
                   OFFSET 0);
+
+-- The stored messages with the state of their call to an external service, such as 'in flight'. The view call_rule lists
+-- all states.
+CREATE VIEW transactional_inbox_call_state AS
+SELECT l.id, l.consumer, l.idempotency_key, l.due_at, l.failures, l.replay, l.attempts, l.reason, l.last_dead_at, l.discarded_at, l.ordering_key,
+       l.message_id, l.published_at,
+       CASE
+         -- Operators must not repeat a call whose response was saved by version 0.3.0, because repairs cannot delete that response. The state
+         -- 'in use' prevents the repeat.
+         WHEN strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') > 0 THEN 'carried out, in use'
+         WHEN c.consumer IS NULL THEN CASE WHEN l.due_at = 'infinity' AND l.attempts = 0 THEN 'none, untried' ELSE 'none' END
+         WHEN call_is_in_flight(c.running, c.last_called_at, l.last_dead_at)
+           THEN CASE WHEN c.answer IS NULL THEN 'in flight' ELSE 'carried out, in use' END
+         WHEN c.answer IS NOT NULL THEN CASE WHEN c.partly_done THEN 'carried out, several requests' ELSE 'carried out' END
+         WHEN c.doubt <> 'settled' THEN 'unknown, in doubt' || CASE
+           WHEN c.doubt = 'recent' AND c.partly_done THEN ', recent, partly done'
+           WHEN c.partly_done THEN ', partly done'
+           -- Flag calls that were already failing when the backup was taken. An operator may since have retried them with a new idempotency key,
+           -- which the restore has erased.
+           WHEN c.doubt = 'recent' AND l.attempts + l.failures > 0 THEN ', recent, was failing'
+           WHEN c.doubt = 'recent' THEN ', recent'
+           WHEN c.doubt = 'unclear' AND NOT c.waived THEN ', unclear'
+           ELSE ''
+         END
+         WHEN c.open_calls = 0 THEN 'not carried out'
+         ELSE 'unknown' || CASE WHEN c.partly_done THEN ', partly done' ELSE '' END
+           || CASE WHEN c.at_most_once THEN ', at most once' WHEN c.settings_changed THEN ', settings changed' ELSE '' END
+       END AS call_state
+FROM transactional_inbox_dead_letter AS l
+LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key;
 
 -- Lists the events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same
 -- group_id failed in the same way, so an operator can repair them together. A failure that joins its group later has a
@@ -1056,11 +1083,6 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Restarts calls whose outcome is unknown, with a new idempotency key. All their requests are sent again, even those that
 --   have succeeded.
 --   Defined in V38, V42.
-
--- call_state(l transactional_inbox_dead_letter, c transactional_inbox_call) RETURNS text
---   Returns the state of a stored message's call to an external service, such as 'in flight'. The view call_rule lists all
---   states.
---   Defined in V42, V50.
 
 -- call_undecided(actions text[], given bigint[], why text) RETURNS bigint[]
 --   Returns the ids, with NULL for each message about which one of the actions has already decided for this reason, and
@@ -1858,4 +1880,4 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Locks what a repair would change, and returns a hash of each part's state. A commit changes only the parts whose hash is
 --   that of the dry run. An automatic retry that fails in the same way leaves the hash as it is, unless the operator says
 --   that no attempt has had an effect.
---   Defined in V67, V68, V74, V77.
+--   Defined in V67, V68, V74, V77, V81.

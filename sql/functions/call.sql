@@ -3,9 +3,10 @@
 --
 -- A message's call has a row in transactional_inbox_call until the message is applied. Read these functions first:
 --   call_begin   records an attempt before its request is sent, so that a crash cannot hide the attempt.
---   call_state   names what is known about a call. The view call_rule, in views.sql, lists the repairs that each state allows.
 --   call_decide  makes an operator's repair, if call_rule allows it.
 --   call_doubt   blocks the calls that may have been made before a restore.
+--
+-- In views.sql, transactional_inbox_call_state names what is known about a call, and call_rule lists the repairs that each state allows.
 --
 -- docs/concepts.md defines the terms. Some names in the tables are older than those terms:
 --   transactional_inbox_dead_letter  has all stored messages. Only those with due_at = 'infinity' are dead letters.
@@ -505,35 +506,6 @@ $$;
 CREATE OR REPLACE FUNCTION call_start_over(ids bigint[], reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('start-over', ids, reason) $$;
-
--- ==== call_state
--- Returns the state of a stored message's call to an external service, such as 'in flight'. The view call_rule lists all states.
-
--- Take care when naming a state, because the view inbox_message shows only the part before the first comma.
-CREATE OR REPLACE FUNCTION call_state(l transactional_inbox_dead_letter, c transactional_inbox_call)
-RETURNS text
-LANGUAGE sql
-STABLE
-RETURN CASE
-  -- Operators must not repeat a call whose response was saved by version 0.3.0, because repairs cannot delete that response. The state 'in use'
-  -- prevents the repeat.
-  WHEN strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') > 0 THEN 'carried out, in use'
-  WHEN c.consumer IS NULL THEN CASE WHEN l.due_at = 'infinity' AND l.attempts = 0 THEN 'none, untried' ELSE 'none' END
-  WHEN call_is_in_flight(c.running, c.last_called_at, l.last_dead_at) THEN CASE WHEN c.answer IS NULL THEN 'in flight' ELSE 'carried out, in use' END
-  WHEN c.answer IS NOT NULL THEN CASE WHEN c.partly_done THEN 'carried out, several requests' ELSE 'carried out' END
-  WHEN c.doubt <> 'settled' THEN 'unknown, in doubt' || CASE
-    WHEN c.doubt = 'recent' AND c.partly_done THEN ', recent, partly done'
-    WHEN c.partly_done THEN ', partly done'
-    -- Flag calls that were already failing when the backup was taken. An operator may since have retried them with a new idempotency key, which the
-    -- restore has erased.
-    WHEN c.doubt = 'recent' AND l.attempts + l.failures > 0 THEN ', recent, was failing'
-    WHEN c.doubt = 'recent' THEN ', recent'
-    WHEN c.doubt = 'unclear' AND NOT c.waived THEN ', unclear'
-    ELSE ''
-  END
-  WHEN c.open_calls = 0 THEN 'not carried out'
-  ELSE 'unknown' || CASE WHEN c.partly_done THEN ', partly done' ELSE '' END || CASE WHEN c.at_most_once THEN ', at most once' WHEN c.settings_changed THEN ', settings changed' ELSE '' END
-END;
 
 -- ==== call_undecided
 -- Returns the ids, with NULL for each message about which one of the actions has already decided for this reason, and warns of those. A decision

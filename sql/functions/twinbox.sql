@@ -1600,7 +1600,8 @@ AS $$
                                 WHERE consumer = ANY (ARRAY(SELECT consumer FROM transactional_inbox_consumer)) AND idempotency_key = given)
     WHEN action LIKE 'outbox%' THEN (SELECT replace(state, 'waiting', 'due') FROM pubsub_outbox_status WHERE id = twinbox_uuid(given))
     ELSE (SELECT CAST(ROW(l.idempotency_key, l.discarded_at, l.replay, l.error_kind, CASE l.due_at WHEN 'infinity' THEN l.last_dead_at END,
-                          call_state(l, c), c.key_number, c.answer, CASE action WHEN 'call_never_made' THEN c.open_calls END) AS text)
+                          (SELECT call_state FROM transactional_inbox_call_state WHERE id = l.id),
+                          c.key_number, c.answer, CASE action WHEN 'call_never_made' THEN c.open_calls END) AS text)
           FROM transactional_inbox_dead_letter AS l
           LEFT JOIN transactional_inbox_call AS c USING (consumer, idempotency_key)
           WHERE l.id = CAST(substring(given FROM '^stored:([0-9]{1,18})$') AS bigint))

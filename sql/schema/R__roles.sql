@@ -4,7 +4,7 @@
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql). Other processes
 -- repeat it when they start and find a role without its permissions.
 --
--- Functions were last changed in V80. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V81. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.

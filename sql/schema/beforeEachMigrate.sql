@@ -12,7 +12,9 @@ BEGIN
            CASE grantee WHEN 0 THEN 'PUBLIC' ELSE CAST(CAST(grantee AS regrole) AS text) END AS role,
            CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END AS option
     FROM pg_default_acl, aclexplode(defaclacl)
-    WHERE pg_get_userbyid(defaclrole) = current_user
+    -- The tables of the command `test` have no history. They are never committed, so nobody can get access to them.
+    WHERE to_regclass(format('%I.twinbox_schema_history', current_schema())) IS NOT NULL
+      AND pg_get_userbyid(defaclrole) = current_user
       AND defaclnamespace IN (0, CAST(quote_ident(current_schema()) AS regnamespace))
       AND grantee <> defaclrole
       AND (defaclobjtype IN ('r', 'S') OR defaclobjtype = 'f' AND grantee <> 0)

@@ -101,15 +101,15 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       SELECT string_agg(CASE
           WHEN discarded_at IS NOT NULL THEN 'D'
           WHEN to_jsonb(c) IS NOT DISTINCT FROM to_jsonb(old) THEN CASE WHEN replay THEN 'R' ELSE '.' END
-          WHEN c.waived AND call_state(l, c) = 'not carried out' THEN 'W'
+          WHEN c.waived AND call_state = 'not carried out' THEN 'W'
           WHEN NOT replay THEN '!'
           WHEN to_jsonb(c) = to_jsonb(old) || '{"settings_changed": false}' THEN 'C'
           WHEN c.answer = 'found' THEN 'A'
-          WHEN call_state(l, c) = 'not carried out' AND NOT c.partly_done THEN CASE c.key_number WHEN 1 THEN 'M' ELSE 'K' END
+          WHEN call_state = 'not carried out' AND NOT c.partly_done THEN CASE c.key_number WHEN 1 THEN 'M' ELSE 'K' END
           WHEN c.doubt = 'settled' AND c.key_number = 1 THEN 'S'
           ELSE '!'
         END, '' ORDER BY id)
-      FROM transactional_inbox_dead_letter AS l
+      FROM transactional_inbox_call_state
       LEFT JOIN transactional_inbox_call AS c USING (consumer, idempotency_key)
       LEFT JOIN original_call AS old USING (consumer, idempotency_key)
       """;

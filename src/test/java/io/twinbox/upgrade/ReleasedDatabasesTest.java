@@ -96,7 +96,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "5847cd9, SELECT id FROM inbox_dead, 7",
     "cee96e9, SELECT id FROM inbox_dead, 8",
     "dd58a41, SELECT id FROM inbox_dead, 9",
-    "81dbe11, SELECT id FROM inbox_dead, 10"
+    "81dbe11, SELECT id FROM inbox_dead, 10",
+    "deced16, SELECT id FROM inbox_dead, 11"
   })
   void afterAnUpgradeNoEventIsLostPublishedAgainOrAppliedAgain(
       String version, String deadLetters, int behindDead) throws Exception {
@@ -365,6 +366,21 @@ class ReleasedDatabasesTest extends TwinboxTest {
     migrate();
 
     assertThat(count("our_dead_letters")).isEqualTo(dead).isPositive();
+  }
+
+  @Test
+  void anUpgradeThatHasFailedAtV50KeepsTheCallsStatesAndGoesOnAtTheNextStart() throws Exception {
+    restore("847d666");
+    String states = "SELECT id, call_state FROM inbox_message WHERE call_state <> '' ORDER BY id";
+    List<Map<String, Object>> before = jdbc.queryForList(states);
+    jdbc.execute("ALTER TABLE twinbox_audit ADD operation text");
+
+    assertThatThrownBy(this::migrate).hasStackTraceContaining("V50__");
+    assertThat(jdbc.queryForList(states)).isNotEmpty().isEqualTo(before);
+
+    jdbc.execute("ALTER TABLE twinbox_audit DROP operation");
+    migrate();
+    assertThat(jdbc.queryForList(states)).isEqualTo(before);
   }
 
   private Map<String, String> events() {

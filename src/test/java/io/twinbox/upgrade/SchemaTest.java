@@ -2,9 +2,15 @@ package io.twinbox.upgrade;
 
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.twinbox.command.test.Tables;
+import io.twinbox.database.SqlResources;
 import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +124,34 @@ class SchemaTest extends TwinboxTest {
             entry("V78__cheaper_calls.sql", 2043361162),
             entry("V79__group_marks.sql", -1141498035),
             entry("V80__rejected_at.sql", -1890782525));
+  }
+
+  /** Only a server with the fix for CVE-2026-6460 can fail this, such as those of .ci/patches. */
+  @Test
+  void aMigrationCanAddAColumnWithADefaultToEveryTable() {
+    List<String> tables =
+        jdbc.queryForList(
+            "SELECT tablename FROM pg_tables WHERE schemaname = 'public'", String.class);
+
+    assertThat(tables)
+        .contains("transactional_inbox_call")
+        .allSatisfy(table ->
+            assertThatNoException()
+                .isThrownBy(
+                    () -> jdbc.execute("ALTER TABLE %s ADD added int DEFAULT 0".formatted(table))));
+  }
+
+  @Test
+  void checkAndTestGetTheSameTablesAndFunctionsAsProduction() throws IOException {
+    JdbcTemplate withoutFlyway = new JdbcTemplate(dataSource(createEmptyDatabase()));
+    withoutFlyway.execute("CREATE TABLE twinbox_schema_history ()");
+
+    Tables.migrations().forEach(withoutFlyway::execute);
+    withoutFlyway.execute(SqlResources.read("sql/schema/R__roles.sql"));
+
+    String describe = Files.readString(Path.of("src/test/resources/released/describe.sql"));
+    assertThat(withoutFlyway.queryForList(describe, String.class))
+        .containsExactlyInAnyOrderElementsOf(jdbc.queryForList(describe, String.class));
   }
 
   /** Logical replication copies rows but not sequences, so a moved database has stale sequences. */

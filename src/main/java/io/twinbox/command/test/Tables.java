@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.flywaydb.core.api.MigrationVersion;
 import org.postgresql.util.PSQLException;
@@ -30,13 +31,23 @@ public record Tables(DataSource dataSource, Path topicDir) implements TestDataba
     Folders.tables(topicDir).forEach(file -> run(file, jdbc));
   }
 
+  /** Returns the SQL that Flyway runs in each migration's transaction, with its callbacks. */
   public static List<String> migrations() {
+    String before = callbacks("beforeEachMigrate");
+    String after = callbacks("afterEachMigrate");
     return SqlResources.names("classpath:sql/schema/V*.sql").stream()
         .sorted(
             Comparator.comparing(
                 name -> MigrationVersion.fromVersion(name.replaceAll("V|__.*", ""))))
-        .map(name -> SqlResources.read("sql/schema/" + name))
+        .map(name -> before + SqlResources.read("sql/schema/" + name) + after)
         .toList();
+  }
+
+  private static String callbacks(String event) {
+    return SqlResources.names("classpath:sql/schema/" + event + "*.sql").stream()
+        .sorted()
+        .map(name -> SqlResources.read("sql/schema/" + name))
+        .collect(Collectors.joining());
   }
 
   /** Creates the SQL helper functions that tests use. Twinbox's tables must already exist. */
