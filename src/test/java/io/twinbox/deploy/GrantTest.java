@@ -101,6 +101,19 @@ class GrantTest {
   }
 
   @Test
+  void theGrantCommandFinishesAFirstInstallationThatHasFailed() {
+    admin.execute("CREATE VIEW twinbox_part AS SELECT");
+    assertThat(run(1, CREATE)).contains("twinbox_part");
+    assertThat(as(user("orders-migrate")).queryForList("TABLE pubsub_outbox")).isEmpty();
+    admin.execute("DROP VIEW twinbox_part");
+
+    assertThat(run(0, CREATE)).contains("Created Twinbox's tables");
+
+    admin.execute("SELECT outbox_put('orders', '{}')");
+    assertThat(run(0, CREATE)).doesNotContain("Created Twinbox's tables");
+  }
+
+  @Test
   void theGrantCommandWorksBeforeAndAfterACloudRunProjectAddsKubernetes() {
     project = project.resolve("served");
     run(0, "init DIR --cloud-run --topic=sales --google-project=shop-1");

@@ -21,6 +21,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.FlywayException;
 import org.postgresql.Driver;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -127,19 +128,20 @@ public final class AdminSession implements AutoCloseable {
   }
 
   /**
-   * Commits, and creates Twinbox's tables for their owner. Returns false and does nothing if the
-   * database has such tables, or if the administrator may not act as the owner.
+   * Commits, and creates Twinbox's tables for their owner, or finishes an attempt that has failed.
+   * Returns false and does nothing if the database has other such tables, or if the administrator
+   * may not act as the owner.
    */
   public boolean migrateAs(String owner, String ownersUrl) throws SQLException {
-    if (jdbc.queryForObject(
-        SqlResources.read("io/twinbox/local/schema/has-outbox.sql"), Boolean.class)) {
-      return false;
-    }
     String role = jdbc.queryForObject("SELECT quote_ident(?)", String.class, owner);
     boolean borrows = !jdbc.queryForObject("SELECT pg_has_role(?, 'USAGE')", Boolean.class, owner);
     Savepoint start = connection.setSavepoint();
     try {
       jdbc.execute(borrows ? "GRANT %s TO CURRENT_USER".formatted(role) : "");
+      if (!lacksTables(owner)) {
+        connection.rollback(start);
+        return false;
+      }
     } catch (DataAccessException _) {
       connection.rollback(start);
       return false;
@@ -158,11 +160,26 @@ public final class AdminSession implements AutoCloseable {
           .baselineVersion("0")
           .load()
           .migrate();
+    } catch (FlywayException e) {
+      // With its cause, the error would be blamed on the database of SPRING_DATASOURCE_URL.
+      throw new IllegalStateException(e.getMessage().strip());
     } finally {
       jdbc.execute(borrows ? "REVOKE %s FROM CURRENT_USER".formatted(role) : "");
       connection.commit();
     }
     return true;
+  }
+
+  /** The first installation ends with R__roles.sql, so without it, no process has ever started. */
+  private boolean lacksTables(String owner) {
+    String unfinished =
+        "SELECT count(*) > 0 AND NOT bool_or(script = 'R__roles.sql') FROM %s.twinbox_schema_history";
+    return jdbc
+        .queryForList(
+            SqlResources.read("io/twinbox/local/schema/outbox-schemas.sql"), String.class, owner)
+        .stream()
+        .allMatch(schema ->
+            schema != null && jdbc.queryForObject(unfinished.formatted(schema), Boolean.class));
   }
 
   /**
