@@ -99,6 +99,26 @@ class CheckedUpdatesTest {
     assertFails(fails, option, sql, dir);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          false | INSERT INTO t VALUES (1, 1) ON CONFLICT (id) DO SELECT WHERE false RETURNING n
+          false | INSERT INTO t SELECT 1, 1 ON CONFLICT (id) DO SELECT RETURNING n
+          true  | INSERT INTO t SELECT 1, 1 ON CONFLICT (id) DO SELECT WHERE false RETURNING n
+          false | WITH a AS (INSERT INTO t VALUES (1, 1) ON CONFLICT (id) DO SELECT RETURNING n), b AS (INSERT INTO t SELECT 2, n FROM a) SELECT 1
+          false | CREATE TEMP TABLE y AS TABLE t; CREATE UNIQUE INDEX ON y (id); INSERT INTO y VALUES (1, 1) ON CONFLICT (id) DO SELECT WHERE false RETURNING n
+          """)
+  void aRowThatDoSelectReturnsCounts(boolean fails, String sql, @TempDir Path dir)
+      throws IOException {
+    int version =
+        new JdbcTemplate(database).queryForObject("SHOW server_version_num", Integer.class);
+    assumeTrue(version >= 190_000, "DO SELECT is new in 19");
+
+    assertFails(fails, "noop=true", sql, dir);
+  }
+
   @Test
   void theOptionIsNeitherAdvisedNorAcceptedForAStepWithSeveralWrites(@TempDir Path dir)
       throws Exception {

@@ -62,7 +62,7 @@ final class Loader {
       pattern("(BEGIN|START|COMMIT|END|ROLLBACK|ABORT|SAVEPOINT|RELEASE|SET TRANSACTION)\\b");
   private static final Pattern NO_TRANSACTION =
       pattern(
-          "(CREATE (UNIQUE )?|DROP )INDEX CONCURRENTLY|ALTER TABLE .* CONCURRENTLY$|REINDEX|VACUUM|CLUSTER");
+          "(CREATE (UNIQUE )?|DROP )INDEX CONCURRENTLY|ALTER TABLE .* CONCURRENTLY$|REINDEX|VACUUM|CLUSTER|REPACK");
 
   /** Matches statements whose effect on the server cannot be rolled back. */
   private static final Pattern IRREVERSIBLE =

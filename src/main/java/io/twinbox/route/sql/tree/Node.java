@@ -127,6 +127,10 @@ final class Node {
     return Stream.of(names).flatMap(name -> flatten(fields.get(name)).stream()).toList();
   }
 
+  void remove(String name) {
+    fields.remove(name);
+  }
+
   List<Node> children() {
     return flatten(new ArrayList<>(fields.values()));
   }

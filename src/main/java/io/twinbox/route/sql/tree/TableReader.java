@@ -1,5 +1,6 @@
 package io.twinbox.route.sql.tree;
 
+import static io.twinbox.route.sql.tree.TreeReader.CONFLICT_SELECTS;
 import static io.twinbox.route.sql.tree.TreeReader.CONFLICT_UPDATES;
 import static io.twinbox.route.sql.tree.TreeReader.DELETE;
 import static io.twinbox.route.sql.tree.TreeReader.INSERT;
@@ -57,6 +58,8 @@ final class TableReader {
   }
 
   private Analysis read(Node main, List<Node> queries) {
+    // Version 19 keeps a copy of JSON_ARRAY's query, which never runs and has unresolved views.
+    queries.forEach(query -> query.withDescendants().forEach(node -> node.remove("orig_query")));
     queries.forEach(query -> query.withDescendants().forEach(this::readValues));
     queries.forEach(query -> query.withDescendants().forEach(this::readEffects));
     List<Query> withQueries =
@@ -161,6 +164,15 @@ final class TableReader {
       updates = conflict.nodes("onConflictSet");
     }
     effects.accesses.add(new Access(action, tableOf(table), null, columnsOf(updates), row));
+    for (Node conflict : insert.nodes("onConflict")) {
+      if (conflict.is("action", CONFLICT_SELECTS)) {
+        effects.takesLock |= conflict.number("lockStrength") > 0;
+        // With a lock, it has waited for the row and keeps it, as an upsert does.
+        if (conflict.number("lockStrength") < FOR_NO_KEY_UPDATE) {
+          add(Action.READ, table, null, List.of());
+        }
+      }
+    }
   }
 
   private void add(Action action, Node table, Search search, List<Node> assignments) {

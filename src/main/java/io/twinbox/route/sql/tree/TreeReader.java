@@ -26,7 +26,9 @@ final class TreeReader {
   static final int INSERT = 3;
   static final int DELETE = 4;
   static final int MERGE = 5;
+  static final int CONFLICT_SKIPS = 1;
   static final int CONFLICT_UPDATES = 2;
+  static final int CONFLICT_SELECTS = 3;
 
   private static final int EXPLICIT_CAST = 1;
   private static final int IMPLICIT_CAST = 2;
@@ -160,7 +162,7 @@ final class TreeReader {
             || query.is("hasTargetSRFs", true)
             || query.has("mergeActionList")
             || query.nodes("onConflict").stream()
-                .anyMatch(it -> !it.is("action", CONFLICT_UPDATES) || it.has("onConflictWhere"));
+                .anyMatch(it -> it.is("action", CONFLICT_SKIPS) || it.has("onConflictWhere"));
     return mayDropRows ? Value.of(AND, of(AND, conditions), Value.unknown()) : of(AND, conditions);
   }
 

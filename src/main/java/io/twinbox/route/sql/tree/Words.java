@@ -175,7 +175,9 @@ record Words(String sql, List<Word> words) {
             .filter(COMMANDS::contains)
             .findFirst()
             .orElse("");
-    boolean maySkip = outer.containsAll(Set.of("values", "conflict")) && !outer.contains("select");
+    int conflict = outer.indexOf("conflict");
+    boolean maySkip =
+        conflict >= 0 && outer.contains("values") && !outer.subList(0, conflict).contains("select");
     return new Query(name, command.toUpperCase(Locale.ROOT), maySkip, Value.unknown());
   }
 
@@ -295,11 +297,7 @@ record Words(String sql, List<Word> words) {
     return switch (isName(i + 1) && !get(i + 2).equals("=") ? get(i) : "") {
       case "into" ->
           switch (before) {
-            case "insert" ->
-                List.of(
-                    !has("conflict")
-                        ? Action.INSERT
-                        : has("nothing") ? Action.INSERT_OR_SKIP : Action.INSERT_OR_UPDATE);
+            case "insert" -> actionsOfInsert();
             case "merge" -> List.of(Action.INSERT, Action.UPDATE, Action.DELETE);
             default -> List.of();
           };
@@ -314,6 +312,20 @@ record Words(String sql, List<Word> words) {
       case "," -> isInFrom(i) ? List.of(Action.READ) : List.of();
       default -> List.of();
     };
+  }
+
+  private List<Action> actionsOfInsert() {
+    Action insert =
+        find("do").anyMatch(i -> get(i + 1).equals("update"))
+            ? Action.INSERT_OR_UPDATE
+            : has("conflict") ? Action.INSERT_OR_SKIP : Action.INSERT;
+    // DO SELECT reads the row, unless it has FOR UPDATE or FOR NO KEY UPDATE.
+    boolean reads =
+        find("do")
+            .filter(i -> get(i + 1).equals("select"))
+            .anyMatch(
+                i -> !(get(i + 2).equals("for") && Set.of("update", "no").contains(get(i + 3))));
+    return reads ? List.of(insert, Action.READ) : List.of(insert);
   }
 
   private boolean isInFrom(int comma) {

@@ -200,6 +200,40 @@ class ConcurrencyTest {
         .isEqualTo(Mode.READ_COMMITTED);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'',                SERIALIZABLE,   ONE_AT_A_TIME",
+    "FOR KEY SHARE,     ONE_AT_A_TIME,  ONE_AT_A_TIME",
+    "FOR SHARE,         ONE_AT_A_TIME,  ONE_AT_A_TIME",
+    "FOR NO KEY UPDATE, READ_COMMITTED, READ_COMMITTED",
+    "FOR UPDATE,        READ_COMMITTED, READ_COMMITTED"
+  })
+  void doSelectReadsTheExistingRowUnlessItLocksIt(String lock, Mode inStep, Mode inFunction)
+      throws SQLException {
+    assumeTrue(session.getMetaData().getDatabaseMajorVersion() >= 19, "DO SELECT is new in 19");
+    String read =
+        "INSERT INTO account (id) VALUES (1) ON CONFLICT (id) DO SELECT %s RETURNING balance"
+            .formatted(lock);
+    String write =
+        "; INSERT INTO account (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = ";
+    jdbc.execute(
+        "CREATE OR REPLACE FUNCTION body() RETURNS void LANGUAGE plpgsql AS $$ DECLARE n int; BEGIN %s INTO n %s n + 1; END $$"
+            .formatted(read, write));
+
+    assertThat(mode(read + write + "?")).isEqualTo(inStep);
+    assertThat(mode("SELECT body()")).isEqualTo(inFunction);
+  }
+
+  @Test
+  void theQueryOfAJsonArrayIsReadThroughItsViews() throws SQLException {
+    assumeTrue(session.getMetaData().getDatabaseMajorVersion() >= 16, "JSON_ARRAY is new in 16");
+    String read =
+        "SELECT json_array(SELECT balance FROM funds WHERE funds.id = o.id + ?) FROM \"order\" AS o FOR UPDATE";
+
+    assertThat(mode(read)).isEqualTo(Mode.READ_COMMITTED);
+    assertThat(mode(read + "; UPDATE account SET balance = ?")).isEqualTo(Mode.ONE_AT_A_TIME);
+  }
+
   @Test
   void withoutATreeNoVerdictIsGuessed() {
     ProxyFactory dropsNotices = new ProxyFactory(session);
