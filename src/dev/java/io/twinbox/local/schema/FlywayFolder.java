@@ -1,7 +1,6 @@
 package io.twinbox.local.schema;
 
 import io.twinbox.files.Folders;
-import io.twinbox.files.Includes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,10 +17,10 @@ final class FlywayFolder {
   /**
    * Returns the files that Flyway would run on an empty database.
    *
+   * @param files the SQL files in the folder and below it
    * @param place the file and line of the include command, for error messages
    */
-  static List<Path> inOrder(Path folder, String place) {
-    List<Path> files = Includes.files(folder).toList();
+  static List<Path> inOrder(List<Path> files, String place) {
     NavigableMap<MigrationVersion, Path> versions = versions(files, "V", place);
     NavigableMap<MigrationVersion, Path> baselines = versions(files, "B", place);
     if (!baselines.isEmpty()) {
@@ -32,11 +31,6 @@ final class FlywayFolder {
     order.addAll(versions.values());
     order.addAll(named(files, "R__.*"));
     order.addAll(named(files, "afterMigrate(__.*)?"));
-    if (order.isEmpty()) {
-      throw new IllegalArgumentException(
-          "%s: %s has no migrations with Flyway's names, such as V1__tables.sql. For another tool, include each file, or a dump."
-              .formatted(place, folder));
-    }
     return order;
   }
 

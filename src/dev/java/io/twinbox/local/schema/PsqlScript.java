@@ -139,13 +139,27 @@ final class PsqlScript {
       read(path, text(path));
       return;
     }
-    for (Path migration : FlywayFolder.inOrder(path, place)) {
+    for (Path migration : migrations(path, place)) {
       String text = TopicFile.read(migration);
       for (Map.Entry<String, String> placeholder : variables.entrySet()) {
         text = text.replace("${" + placeholder.getKey() + "}", placeholder.getValue());
       }
       readSession(migration, text);
     }
+  }
+
+  private static List<Path> migrations(Path folder, String place) {
+    List<Path> files = Includes.files(folder).toList();
+    List<Path> order = FlywayFolder.inOrder(files, place);
+    if (order.isEmpty()) {
+      order = NumberedMigrations.inOrder(folder, files, place);
+    }
+    if (order.isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s: %s has no migrations, such as 001_tables.sql or V1__tables.sql. Name the folder that has them, or include each file in its order."
+              .formatted(place, folder));
+    }
+    return order;
   }
 
   private String value(Matcher variable) {

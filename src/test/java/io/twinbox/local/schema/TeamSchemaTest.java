@@ -201,7 +201,7 @@ class TeamSchemaTest extends ProjectWithSchema {
         "\\ir ../a.dump | a.dump:1: this is an archive of pg_dump",
         "\\ir gone.sql | business-tables.sql:2: gone.sql does not exist",
         "\\ir business-tables.sql | business-tables.sql:2: business-tables.sql includes itself",
-        "\\ir . | has no migrations with Flyway's names",
+        "\\ir ../.git | .git has no migrations, such as 001_tables.sql",
         "SELECT 1 \\gset | business-tables.sql:2: psql's command \\gset is not supported",
         "SELECT uuidv9() | does not exist. If it needs a PostgreSQL after 18",
         "CREATE EXTENSION postgis | Name a server that has it, with --dev-server"
@@ -215,14 +215,14 @@ class TeamSchemaTest extends ProjectWithSchema {
 
   @Test
   void theRollbackSectionsOfMigrationFilesAreNotRun() throws IOException {
-    file("1.sql", "-- +goose Up\nCREATE TABLE line ()\n-- +goose Down\nDROP TABLE line;");
+    file("db/1.sql", "-- +goose Up\nCREATE TABLE line ()\n-- +goose Down\nDROP TABLE line;");
     file(
-        "2.sql",
+        "db/2.sql",
         "-- +migrate Down\nDROP TABLE line;\n-- +migrate Up\nALTER TABLE line ADD a text;");
     file(
-        "3.sql",
+        "db/10.sql",
         "-- migrate:up\nALTER TABLE line RENAME a TO item;\n-- migrate:down\nDROP TABLE line;");
-    tables("\\ir 1.sql\n\\ir 2.sql\n\\ir 3.sql");
+    tables("\\ir db");
     assertPasses();
   }
 
