@@ -140,10 +140,12 @@ class ArchiveIT {
   }
 
   @Test
-  void aServiceGetsAnAotCacheWithoutUsingItsSettingsAndStillStartsIfThatIsDamaged()
-      throws IOException {
+  void aServiceWritesNoCacheButUsesThatOfRunAndStillStartsIfThatIsDamaged() throws IOException {
     String own = "export XDG_CACHE_HOME=$HOME/service; ";
-    run(0, own + "CI= TWINBOX_MIGRATIONS=only twinbox serve --help");
+    run(0, own + "CI= twinbox serve --help");
+    assertThat(home.resolve("service")).doesNotExist();
+    // The training must not use the user's settings.
+    run(0, own + "CI= TWINBOX_MIGRATIONS=only twinbox run --help");
     Patience.whileAProcessStarts()
         .until(() -> run(0, own + "ls $XDG_CACHE_HOME/twinbox").matches("\\d+\\.aot\n"));
 
