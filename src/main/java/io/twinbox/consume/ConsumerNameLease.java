@@ -56,7 +56,10 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   private final String subscription;
   private final int retentionDays;
   private final boolean receivesAll;
-  private CamelContext camel;
+
+  /** Null until the first claim, which Camel asks for when it loads the routes. */
+  private volatile CamelContext camel;
+
   private boolean waiting;
 
   ConsumerNameLease(
@@ -89,8 +92,8 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   @Override
   public void onInit(Route route) {
     if (camel == null) {
-      camel = route.getCamelContext();
       waiting = !(statements.passes() && claim());
+      camel = route.getCamelContext();
     }
     route.setAutoStartup(!waiting);
   }
@@ -99,11 +102,18 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
       fixedDelay = SECONDS_BETWEEN_CLAIMS * 1_000,
       initialDelay = SECONDS_BETWEEN_CLAIMS * 1_000)
   void renew() throws Exception {
+    if (camel == null) {
+      return;
+    }
     boolean ours;
     try {
       ours = statements.passes() && claim();
     } catch (DataAccessException e) {
       // Ignore a database outage here, because the routes already log it.
+      return;
+    }
+    if (!camel.isStarted()) {
+      // A slow start keeps the name, but may not have all its routes yet.
       return;
     }
     for (String route : ROUTES) {

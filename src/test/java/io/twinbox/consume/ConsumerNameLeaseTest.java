@@ -1,10 +1,15 @@
 package io.twinbox.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import io.twinbox.testing.TwinboxTest;
 import org.apache.camel.CamelContext;
+import org.apache.camel.Route;
+import org.apache.camel.impl.DefaultCamelContext;
 import org.apache.camel.spi.RouteController;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,5 +45,20 @@ class ConsumerNameLeaseTest extends TwinboxTest {
     eventually().until(() -> pubSub.backlog("projects/promises/subscriptions/orders-copy") == 0);
     assertThat(effects()).hasSize(10);
     assertThat(routes.getRouteStatus("replay").isStarted()).isTrue();
+  }
+
+  @Test
+  void aSlowStartKeepsTheNameBeforeItsRoutesExist() throws Exception {
+    createTopicAndSubscription();
+    ConsumerNameLease lease = start("consume").getBeanFactory().createBean(ConsumerNameLease.class);
+    assertThatNoException().isThrownBy(lease::renew);
+
+    Route first = mock();
+    when(first.getCamelContext()).thenReturn(new DefaultCamelContext(false));
+    lease.onInit(first);
+    jdbc.execute("DELETE FROM transactional_inbox_consumer");
+    lease.renew();
+
+    assertThat(count("transactional_inbox_consumer")).isOne();
   }
 }
