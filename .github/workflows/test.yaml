@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: ${{ fromJSON(inputs.commands || '[".ci/run", ".ci/postgres 14", ".ci/postgres 17"]') }}
+        command: ${{ fromJSON(inputs.commands || '[".ci/run", ".ci/postgres 14", ".ci/postgres 19"]') }}
     steps:
       - uses: actions/checkout@v7
         with:
