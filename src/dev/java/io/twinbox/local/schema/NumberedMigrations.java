@@ -52,6 +52,15 @@ final class NumberedMigrations {
     return versions.values().stream().map(parts -> upPart(parts, place)).toList();
   }
 
+  /** Refuses numbered files above Flyway's, because either may be the migrations. */
+  static void refuseBeside(Path ofFlyway, Path folder, String place) {
+    List<Path> files = Folders.list(folder, "[0-9]*.sql");
+    if (!files.isEmpty()) {
+      throw unclear(
+          place, "%s and %s belong to different tools".formatted(files.getFirst(), ofFlyway));
+    }
+  }
+
   private static MigrationVersion parse(Matcher version) {
     String time = version.group("time");
     String major =

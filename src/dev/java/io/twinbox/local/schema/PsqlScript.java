@@ -65,11 +65,16 @@ final class PsqlScript {
   /** Matches the comment that starts a migration's "down" part in goose, dbmate and other tools. */
   private static final Pattern DOWN =
       pattern(
-          "--\\s*(\\+(goose|migrate)\\s+Down\\b|migrate:down\\b|Down Migration\\s*$|//@UNDO\\b|!Downs\\b"
+          "--\\s*(\\+(goose|migrate)\\s+Down\\b|migrate:down\\b|//@UNDO\\b|!Downs\\b"
               + "|-- create above / drop below ----)");
 
+  /** These are node-pg-migrate's markers. Without the first, the second is a plain comment. */
+  private static final Pattern UP_MIGRATION = pattern("(?m)^\\h*--[\\h-]*Up\\h+Migration");
+
+  private static final Pattern DOWN_MIGRATION = pattern("--[\\h-]*Down\\h+Migration");
+
   private static final Pattern END_OF_DOWN =
-      pattern("(?m)^--\\s*(\\+(goose|migrate)\\s+Up\\b|migrate:up\\b|Up Migration\\s*$)|\\z");
+      pattern("(?m)^--\\s*(\\+(goose|migrate)\\s+Up\\b|migrate:up\\b)|" + UP_MIGRATION + "|\\z");
 
   private static final String OUTPUT_COMMANDS =
       "(un)?restrict|q?echo|warn|timing|pset|encoding|d.*|[aotx]";
@@ -153,6 +158,8 @@ final class PsqlScript {
     List<Path> order = FlywayFolder.inOrder(files, place);
     if (order.isEmpty()) {
       order = NumberedMigrations.inOrder(folder, files, place);
+    } else if (order.stream().noneMatch(file -> file.getParent().equals(folder))) {
+      NumberedMigrations.refuseBeside(order.getFirst(), folder, place);
     }
     if (order.isEmpty()) {
       throw new IllegalArgumentException(
@@ -222,7 +229,8 @@ final class PsqlScript {
     }
 
     private void add(String token) {
-      if (DOWN.matcher(token).lookingAt()) {
+      if (DOWN.matcher(token).lookingAt()
+          || (DOWN_MIGRATION.matcher(token).lookingAt() && UP_MIGRATION.matcher(text).find())) {
         endStatement();
         Matcher end = END_OF_DOWN.matcher(text);
         take(end.find(position) ? end.start() : position);

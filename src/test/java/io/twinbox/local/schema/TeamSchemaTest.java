@@ -222,8 +222,21 @@ class TeamSchemaTest extends ProjectWithSchema {
     file(
         "db/10.sql",
         "-- migrate:up\nALTER TABLE line RENAME a TO item;\n-- migrate:down\nDROP TABLE line;");
+    file(
+        "db/11.sql",
+        "-- Up Migration --\nALTER TABLE line RENAME item TO b;\n-- Down Migration --\nDROP TABLE line;");
+    file("db/12.sql", "-- Down migration\n--   None.\nALTER TABLE line RENAME b TO item;");
     tables("\\ir db");
     assertPasses();
+  }
+
+  @Test
+  void numberedMigrationsAboveThoseOfFlywayAreRefused() throws IOException {
+    file("db/1_line.sql", LINE);
+    file("db/archive/V1__line.sql", LINE);
+    tables("\\ir db");
+    assertThat(run(1, "check"))
+        .contains("db/1_line.sql and db/archive/V1__line.sql belong to different tools");
   }
 
   @Test
