@@ -197,7 +197,8 @@ class CostTest extends CommandTestBase {
     jdbc.execute(
         "INSERT INTO produce_watermark (topic_name, source, watermark) SELECT 'orders', 'shop-' || n, now() FROM generate_series(0, 49) AS n");
 
-    assertThat(pages("reject", file("metrics/produce"))).isLessThan(400);
+    // The table has 200 pages. PostgreSQL 19 also counts a visit to the visibility map for each.
+    assertThat(pages("reject", file("metrics/produce"))).isLessThan(600);
     assertThat(metric("produce", "source", "rejected_rows")).contains("shop-0 1400", "shop-1 0");
   }
 

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,10 +52,19 @@ class RollingUpgradeTest extends TwinboxTest {
   private volatile boolean done;
   private Timestamp lastKill = new Timestamp(0);
 
+  /** The last release runs the later migrations itself, but cannot pass V50 on every server. */
   @BeforeEach
-  void useEmptyDatabase() {
+  void useOldDatabase() {
     databaseUrl = createEmptyDatabase();
     jdbc = new JdbcTemplate(dataSource(databaseUrl));
+    Flyway.configure()
+        .dataSource(jdbc.getDataSource())
+        .locations("classpath:sql/schema")
+        .table("twinbox_schema_history")
+        .target("50")
+        .repeatableSqlMigrationPrefix("None")
+        .load()
+        .migrate();
   }
 
   @AfterEach
