@@ -384,6 +384,8 @@ CREATE TABLE transactional_inbox_consumer (
   settings_changed_at timestamptz,
   -- Whether it should receive every event that this outbox publishes for its topic.
   receives_all boolean NOT NULL DEFAULT true,
+  -- How its handler runs, and why, in the process that was seen last.
+  handler_runs text,
   CONSTRAINT transactional_inbox_consumer_pkey PRIMARY KEY (consumer)
 );
 

@@ -65,7 +65,8 @@ detailed (step, name, state, count, since, error, detail) AS (
   FROM twinbox_hold, LATERAL (SELECT 2, CAST(:topic AS text) UNION ALL SELECT 4, consumer FROM consumer WHERE consumer <> ALL (released)) AS part (step, name)
   UNION ALL
   SELECT 4, consumer, CASE WHEN is_running THEN 'running' ELSE 'not running' END, NULL, seen_at, NULL,
-         (SELECT 'A pause stops the work, but the processes keep running.' FROM twinbox_pause_status WHERE is_running AND part = 'consume' AND name = consumer)
+         coalesce((SELECT 'A pause stops the work, but the processes keep running.' FROM twinbox_pause_status WHERE is_running AND part = 'consume' AND name = consumer),
+                  CASE WHEN is_running THEN handler_runs END)
   FROM consumer, LATERAL (SELECT seen_at > now() - interval '1 minute') AS process (is_running)
   UNION ALL
   SELECT 1, source, 'next run', NULL, due_at, NULL, schedule FROM produce_schedule WHERE topic_name = :topic

@@ -93,10 +93,13 @@ function stepCard(title, subtitle, facts, idle, pausable, buttons) {
   const health = worst(facts);
   const paused = facts.some((fact) => fact.state === 'paused');
   const shown = facts.filter((fact) => fact.state !== 'running');
+  // Until the first "because", the text says how the handler runs.
+  const [, runs, why] = /^(The handler .*?), (because .*)/s.exec(facts.find((fact) => fact.state === 'running')?.detail ?? '') ?? [];
   return h(ui.Card, { key: title, isCompact: true, 'data-health': health },
     h(ui.CardHeader, { actions: { actions: facts.length > 0 && health !== 'ok' && stateLabel(health, paused && health === 'delayed' ? 'paused' : health), hasNoOffset: true } },
       h(ui.CardTitle, { component: 'h2' }, title), h('small', null, subtitle)),
-    h(ui.CardBody, null, shown.length ? h('ul', null, shown.map(factItem)) : h('p', { className: 'twinbox-subtle' }, idle)),
+    h(ui.CardBody, null, shown.length ? h('ul', null, shown.map(factItem)) : h('p', { className: 'twinbox-subtle' }, idle),
+      runs && h('details', { className: 'twinbox-subtle' }, h('summary', null, runs), why)),
     pausable && h(ui.CardFooter, null, h('div', { className: 'twinbox-row' }, h(PauseButton, { ...pausable, paused }), buttons),
       h(Diagrams, { endpoints: ROUTES[pausable.part], consumer: pausable.part === 'consume' ? pausable.name : undefined })));
 }

@@ -12,7 +12,6 @@ import org.apache.camel.Processor;
 import org.apache.camel.support.SynchronizationAdapter;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -108,7 +107,7 @@ class CallBeforeTransaction implements Predicate, Processor {
     try {
       return transaction.execute(status -> {
         status.setRollbackOnly();
-        lockWaits.watch(DataSourceUtils.getConnection(jdbc.getDataSource()), delivery);
+        lockWaits.watch(delivery, false);
         return jdbc.execute(query);
       });
     } finally {

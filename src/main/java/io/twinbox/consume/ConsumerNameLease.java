@@ -41,7 +41,9 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
 
   private final String claim = SqlResources.read("sql/consume/claim-consumer.sql");
   private final String recordSuffix = SqlResources.read("sql/consume/record-suffix.sql");
+  private final String recordMode = SqlResources.read("sql/consume/record-mode.sql");
   private final JdbcTemplate jdbc;
+  private final HandlerIsolation isolation;
 
   /**
    * This bean is fetched lazily, because it depends on Camel. Injecting it directly would create
@@ -64,6 +66,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
 
   ConsumerNameLease(
       JdbcTemplate jdbc,
+      HandlerIsolation isolation,
       ObjectProvider<IdempotentCaller> calls,
       SettingsVersion settings,
       StatementCheck statements,
@@ -74,6 +77,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
       @Value("projects/${google.cloud.project}/subscriptions/${subscription.name}")
           String subscription) {
     this.jdbc = jdbc;
+    this.isolation = isolation;
     this.calls = calls;
     this.settings = settings;
     this.statements = statements;
@@ -143,6 +147,9 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
                   retentionDays,
                   receivesAll)
               == 1;
+      if (ours && isolation.describe() != null) {
+        jdbc.update(recordMode, isolation.describe(), consumer);
+      }
       if (ours && call.routeVersion() != null) {
         jdbc.update(recordSuffix, call.keySuffix(), consumer, call.routeVersion());
         settings.record();

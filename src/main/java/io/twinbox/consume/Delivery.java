@@ -74,9 +74,6 @@ final class Delivery implements SafeCopyProperty {
    */
   boolean callUnfinished;
 
-  /** Whether the consumer's other messages wait for this one's transaction. */
-  boolean runsAlone;
-
   /** Whether the message may have crashed the process before. See {@link LastCrash}. */
   boolean isSuspect;
 

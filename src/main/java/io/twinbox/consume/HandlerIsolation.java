@@ -2,6 +2,8 @@ package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.GuardedTransactionManager;
+import io.twinbox.errors.RetryException;
+import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.route.ConsumerFolder;
 import io.twinbox.route.HandlerSql;
 import io.twinbox.route.RunMode;
@@ -50,7 +52,16 @@ class HandlerIsolation {
         return null;
       });
     }
-    return isCurrent() ? decision.mode : decideOnce();
+    RunMode mode = isCurrent() ? decision.mode : decideOnce();
+    if (mode.mode() == Mode.REFUSED) {
+      throw new RetryException(Retry.SHORT_BACKOFF, "The handler " + mode.description());
+    }
+    return mode;
+  }
+
+  /** Returns the last decision in words, or null before the first. */
+  String describe() {
+    return decision == null ? null : "The handler %s.".formatted(decision.mode.description());
   }
 
   private boolean isCurrent() {
@@ -63,18 +74,16 @@ class HandlerIsolation {
     return isCurrent()
         ? decision.mode
         : jdbc.execute(
-            (Connection session) -> decide(of, new HandlerSql(of.statements(), session), session));
+            (Connection session) -> decide(of, new HandlerSql(of.statements(), session)));
   }
 
-  synchronized RunMode decide(ConsumerFolder of, HandlerSql sql, Connection session)
-      throws SQLException {
+  synchronized RunMode decide(ConsumerFolder of, HandlerSql sql) throws SQLException {
     RunMode mode = of.runMode(sql, settings);
     if (decision == null || !decision.mode.description().equals(mode.description())) {
       log.info(
           "The handler of {} {}.", settings.getProperty("twinbox.consumer"), mode.description());
     }
-    decision =
-        new Decision(of, mode, TableVersions.of(of.camel()).snapshot(mode.handler(), session));
+    decision = new Decision(of, mode, TableVersions.of(of.camel()).snapshot(sql.catalog));
     return mode;
   }
 

@@ -53,7 +53,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   private final String allKept = SqlResources.read("sql/consume/all-kept.sql");
   private final String takeStored = statement("take-stored");
   private final NamedParameterJdbcTemplate jdbc;
-  private final LockWaits lockWaits;
+  private final Turns turns;
   private final IdempotentCaller calls;
   private final RestoreCheck restoreCheck;
   private final Doubts doubts;
@@ -62,14 +62,14 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
 
   Inbox(
       NamedParameterJdbcTemplate jdbc,
-      LockWaits lockWaits,
+      Turns turns,
       IdempotentCaller calls,
       RestoreCheck restoreCheck,
       Doubts doubts,
       SessionReset sessionReset,
       @Value("${twinbox.consumer}") String consumer) {
     this.jdbc = jdbc;
-    this.lockWaits = lockWaits;
+    this.turns = turns;
     this.calls = calls;
     this.restoreCheck = restoreCheck;
     this.doubts = doubts;
@@ -85,22 +85,27 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     return SqlResources.read("sql/consume/" + name + ".sql") + "\n;DISCARD SEQUENCES";
   }
 
-  /** Reads the rows of the first statement. The driver's {@code executeQuery} allows only one. */
-  private <T> List<T> query(String sql, MapSqlParameterSource parameters, RowMapper<T> reader) {
-    return jdbc.execute(
-        sql,
-        parameters,
-        statement -> {
-          statement.execute();
-          return new RowMapperResultSetExtractor<>(reader).extractData(statement.getResultSet());
-        });
+  /** Runs the opening of the turn with the SQL, and reads the rows of its first statement. */
+  private <T> List<T> query(
+      Delivery delivery, String sql, MapSqlParameterSource parameters, RowMapper<T> reader) {
+    return turns.open(
+        delivery,
+        opening ->
+            jdbc.execute(
+                FirstQuery.join(opening, sql),
+                parameters,
+                statement -> {
+                  statement.execute();
+                  return new RowMapperResultSetExtractor<>(reader)
+                      .extractData(FirstQuery.skip(opening.size(), statement));
+                }));
   }
 
   /** Takes the keys of messages that share a transaction, and returns those that need not wait. */
   List<Delivery> takeKeys(List<Delivery> messages) {
-    lockWaits.watch(transaction(), null);
     sessionReset.afterTransaction();
     return query(
+        null,
         takeKeys,
         new MapSqlParameterSource("consumer", consumer)
             .addValue("keys", messages.stream().map(message -> message.key).toArray(String[]::new))
@@ -151,25 +156,27 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
 
   private void takeKey(Delivery delivery) {
     Connection connection = transaction();
-    lockWaits.watch(connection, delivery);
     // Before the insert, because a route may catch what is thrown after it.
     TakenKey key = TakenKey.register(delivery);
-    key.inserted(delivery.isStored() ? takeStored(delivery) : takeFresh(delivery, connection));
+    key.inserted(
+        delivery.isStored()
+            ? takeStored(delivery)
+            : turns.open(delivery, opening -> takeFresh(delivery, connection, opening)));
     if (key.awaitsHandler()) {
       sessionReset.afterTransaction();
     }
   }
 
-  private boolean takeFresh(Delivery delivery, Connection connection) {
+  private boolean takeFresh(Delivery delivery, Connection connection, List<String> opening) {
     String orderingKey = delivery.waitsFor();
     ResultSetExtractor<Boolean> isNew = row -> isNew(row, delivery);
     try {
       if (calls.hasRoute()) {
-        return takeKeyOfCall.run(connection, isNew, consumer, delivery.key, orderingKey);
+        return takeKeyOfCall.run(connection, opening, isNew, consumer, delivery.key, orderingKey);
       }
       return orderingKey == null
-          ? takeKey.run(connection, isNew, consumer, delivery.key)
-          : takeKeyInOrder.run(connection, isNew, consumer, delivery.key, orderingKey);
+          ? takeKey.run(connection, opening, isNew, consumer, delivery.key)
+          : takeKeyInOrder.run(connection, opening, isNew, consumer, delivery.key, orderingKey);
     } catch (SQLException e) {
       throw new UncategorizedSQLException("Taking the key", null, e);
     }
@@ -192,6 +199,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   private boolean takeStored(Delivery delivery) {
     Map<String, Object> row =
         query(
+                delivery,
                 takeStored,
                 new MapSqlParameterSource("consumer", consumer)
                     .addValue("key", delivery.key, Types.VARCHAR)

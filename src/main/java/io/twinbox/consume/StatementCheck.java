@@ -5,7 +5,9 @@ import io.twinbox.errors.Finding;
 import io.twinbox.errors.RetryException;
 import io.twinbox.route.ConsumerFolder;
 import io.twinbox.route.HandlerSql;
+import io.twinbox.route.RunMode;
 import io.twinbox.route.StatementFit;
+import io.twinbox.route.sql.tree.Concurrency.Mode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -84,8 +86,11 @@ class StatementCheck implements HealthIndicator {
       findings.addAll(StatementFit.misfits(sql, session));
     }
     if (findings.isEmpty()) {
-      isolation.getObject().decide(folder, sql, session);
-      return "";
+      RunMode mode = isolation.getObject().decide(folder, sql);
+      return mode.mode() == Mode.REFUSED
+          ? "This consumer takes no messages and is not ready, because its handler %s."
+              .formatted(mode.description())
+          : "";
     }
     return "This consumer takes no messages and is not ready, because its statements do not fit the database. It starts automatically once they do.%s\n"
             .formatted(sql.mistakes(false).isEmpty() ? MAY_TURN_OFF : "")

@@ -46,6 +46,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   private final ObjectMapper json = new ObjectMapper();
   private final Workers workers;
+  private final BlockedTime blocked;
   private final MessageKey keys;
   private final ProducerTemplate routes;
   private final Pause pause;
@@ -62,6 +63,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   StoredMessages(
       Workers workers,
+      LockWaits lockWaits,
       MessageKey keys,
       ProducerTemplate routes,
       Pause consumePause,
@@ -70,6 +72,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     this.keepsOrder = properties.keepOrder();
     this.pause = consumePause;
     this.workers = workers;
+    this.blocked = lockWaits.blocked;
     this.keys = keys;
     this.routes = routes;
   }
@@ -78,6 +81,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   public boolean begin(Consumer consumer, Endpoint endpoint) {
     replay = consumer;
     try {
+      Thread.sleep(blocked.untilNextRetry());
       int free = awaitNextPoll();
       if (free > 0) {
         permits.addAll(workers.scheduler.awaitPermitsForStored(free, MAX_PERMIT_WAIT));

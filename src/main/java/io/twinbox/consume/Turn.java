@@ -8,84 +8,67 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Begins and ends the transaction in which a handler runs. The consumer's advisory lock is its
+ * How the transaction in which a handler runs begins and ends. The consumer's advisory lock is its
  * turn: a message that runs alone holds it exclusively, and serializable ones otherwise share it.
  *
  * @param key the two numbers of the advisory lock
- * @param losses how often in a row the message has lost a conflict
+ * @param locksTables whether it keeps an application's writes out of the handler's tables
  */
-record Turn(RunMode handler, String key, int losses) implements GuardedTransactionManager.Frame {
+record Turn(RunMode handler, String key, boolean isAlone, boolean locksTables)
+    implements GuardedTransactionManager.Frame {
 
-  private static final int LOSSES_UNTIL_ALONE = 3;
-
-  /** A message that loses although it runs alone conflicts with an application. */
-  private static final int LOSSES_UNTIL_TABLES_ARE_LOCKED = 6;
+  /** A message then asks again. A frozen process does not, and so gives up its place. */
+  static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private static final String RELOADED = SqlResources.read("sql/consume/reloaded-tables.sql");
 
-  private boolean isSerializable() {
+  boolean isSerializable() {
     return handler.mode() == Mode.SERIALIZABLE;
   }
 
-  boolean isAlone() {
-    return handler.mode() == Mode.ONE_AT_A_TIME
-        || (isSerializable() && losses >= LOSSES_UNTIL_ALONE);
+  boolean waits() {
+    return isAlone || isSerializable();
   }
 
-  @Override
-  public void begin(Connection transaction) throws SQLException {
-    // A serializable transaction takes its snapshot with its first SELECT, before that waits. So
-    // wait for the turn in an earlier transaction, and let the session hold it in between.
-    boolean waitsFirst = isSerializable() && isAlone();
+  /** Returns the statements that have to precede the transaction's first one. */
+  List<String> opening() {
+    String lock = "%s(%s)".formatted(isAlone ? "" : "_shared", key);
     List<String> sql = new ArrayList<>();
-    if (waitsFirst) {
+    if (waits()) {
+      // The snapshot and now() must not be older than the end of the wait. So wait in an earlier
+      // transaction, and let the session hold the turn in between.
       sql.add(
-          "SET LOCAL lock_timeout = 0; SELECT pg_advisory_lock(%s); COMMIT; BEGIN".formatted(key));
+          "SELECT set_config('lock_timeout', '%d', true), pg_advisory_lock%s"
+              .formatted(MAX_WAIT.toMillis(), lock));
+      sql.add("COMMIT");
+      sql.add(isSerializable() ? "BEGIN ISOLATION LEVEL SERIALIZABLE" : "BEGIN");
     }
-    if (isSerializable()) {
-      sql.add("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE");
-    }
-    if (waitsFirst && losses >= LOSSES_UNTIL_TABLES_ARE_LOCKED) {
-      lock(sql, handler.contestedTables(), "EXCLUSIVE");
-    }
+    lock(sql, locksTables ? handler.contestedTables() : List.of(), "EXCLUSIVE");
     lock(sql, handler.readTables(), "ACCESS SHARE");
-    if (isSerializable() || isAlone()) {
+    if (waits()) {
       sql.add(
-          "SET LOCAL lock_timeout = 0; SELECT pg_advisory_xact_lock%s(%s)"
-              .formatted(isAlone() ? "" : "_shared", key));
+          "SELECT set_config('lock_timeout', '0', true), pg_advisory_xact_lock%1$s, pg_advisory_unlock%1$s"
+              .formatted(lock));
     }
-    if (waitsFirst) {
-      sql.add("SELECT pg_advisory_unlock(%s)".formatted(key));
-    }
-    try {
-      execute(transaction, sql);
-    } catch (SQLException e) {
-      if (waitsFirst && !transaction.isClosed()) {
-        execute(transaction, List.of("ROLLBACK", "SELECT pg_advisory_unlock_all()"));
-      }
-      throw e;
-    }
+    return sql;
   }
 
   /** Here, no handler can catch a timeout. PostgreSQL has quoted the names. */
   private static void lock(List<String> sql, List<String> tables, String mode) {
     if (!tables.isEmpty()) {
-      sql.add(
-          "SET LOCAL lock_timeout = %d; LOCK TABLE %s IN %s MODE"
-              .formatted(LockWaits.MAX_WAIT_IN_TURN.toMillis(), String.join(", ", tables), mode));
+      sql.add("SET LOCAL lock_timeout = " + LockWaits.MAX_WAIT_IN_TURN.toMillis());
+      sql.add("LOCK TABLE %s IN %s MODE".formatted(String.join(", ", tables), mode));
     }
   }
 
-  private static void execute(Connection transaction, List<String> sql) throws SQLException {
-    if (!sql.isEmpty()) {
-      try (PreparedStatement all = transaction.prepareStatement(String.join(";", sql))) {
-        all.execute();
-      }
-    }
+  @Override
+  public void begin(Connection transaction) {
+    // The opening goes out with the statement that takes the key. See Turns.open.
   }
 
   @Override

@@ -1,20 +1,24 @@
 package io.twinbox.consume;
 
-import com.google.common.cache.CacheBuilder;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.GuardedTransactionManager;
+import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.errors.SqlState;
 import io.twinbox.route.camel.WatchedStep;
 import io.twinbox.route.camel.WatchedStep.Watcher;
-import java.util.Map;
-import java.util.concurrent.Semaphore;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.apache.camel.Exchange;
+import org.apache.camel.model.ProcessorDefinitionHelper;
 import org.apache.camel.spi.InterceptStrategy;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -24,31 +28,48 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 class Turns {
 
   /** The first of the advisory lock's two numbers, which spells "twbx". */
-  private static final int LOCK_CLASS = 0x74776278;
+  static final int LOCK_CLASS = 0x74776278;
 
-  private static final int ALL_PLACES = Integer.MAX_VALUE;
+  private static final String HOLDERS = SqlResources.read("sql/consume/turn-holders.sql");
 
   private final HandlerIsolation isolation;
-  private final String key;
+  private final Conflicts conflicts;
+  private final LockWaits lockWaits;
+  private final SessionReset sessionReset;
+  private final JdbcTemplate jdbc;
+  private final String consumer;
 
-  /** A message that runs alone takes all places, so only one worker waits in the database. */
-  private final Semaphore places = new Semaphore(ALL_PLACES, true);
+  /** Of the messages that run alone, only the next one waits in the database. */
+  private final ReentrantLock next = new ReentrantLock(true);
 
-  /** How often in a row each message has lost a conflict in this process, by message key. */
-  private final Map<String, Integer> losses =
-      CacheBuilder.newBuilder().maximumSize(10_000).<String, Integer>build().asMap();
+  private final ThreadLocal<Turn> unopened = new ThreadLocal<>();
 
-  Turns(HandlerIsolation isolation, @Value("${twinbox.consumer}") String consumer) {
+  Turns(
+      HandlerIsolation isolation,
+      LockWaits lockWaits,
+      SessionReset sessionReset,
+      JdbcTemplate jdbc,
+      @Value("${twinbox.consumer}") String consumer) {
     this.isolation = isolation;
-    key = LOCK_CLASS + ", " + consumer.hashCode();
+    this.conflicts = new Conflicts(consumer, System::nanoTime);
+    this.lockWaits = lockWaits;
+    this.sessionReset = sessionReset;
+    this.jdbc = jdbc;
+    this.consumer = consumer;
   }
 
   @Bean
   static InterceptStrategy applyInTurn(ObjectProvider<Turns> turns) {
-    return (camel, step, target, next) ->
-        "attempt-apply".equals(step.getId())
-            ? new WatchedStep(target, turns.getObject()::beforeApply)
-            : target;
+    return (camel, step, target, next) -> {
+      if ("attempt-apply".equals(step.getId())) {
+        return new WatchedStep(target, turns.getObject()::beforeApply);
+      }
+      // A step that a copy of the route has added may run SQL before the key is taken.
+      return "apply".equals(ProcessorDefinitionHelper.getRouteId(step))
+              && !List.of("apply-transaction", "apply-once", "apply-handle").contains(step.getId())
+          ? WatchedStep.before(target, turns.getObject()::openNow)
+          : target;
+    };
   }
 
   private Runnable beforeApply(Exchange exchange) {
@@ -57,37 +78,103 @@ class Turns {
     if (TransactionSynchronizationManager.isActualTransactionActive() || delivery.key == null) {
       return Watcher.NOTHING;
     }
-    Turn turn = new Turn(isolation.current(), key, losses.getOrDefault(delivery.key, 0));
-    delivery.runsAlone = turn.isAlone();
+    Turn turn = conflicts.turnFor(isolation.current(), delivery.key);
     Runnable end = take(turn);
     return () -> {
       end.run();
-      if (exchange.getException() == null) {
-        losses.remove(delivery.key);
-      } else if (SqlState.isSerializationFailure(exchange.getException())) {
-        losses.merge(delivery.key, 1, Integer::sum);
-      }
+      conflicts.count(turn, delivery.key, exchange.getException());
     };
   }
 
   /** Gives this thread's next transaction a turn, and returns the action that ends the turn. */
   Runnable take() {
-    return take(new Turn(isolation.current(), key, 0));
+    return take(conflicts.turnFor(isolation.current(), ""));
   }
 
   private Runnable take(Turn turn) {
-    int needed = turn.isAlone() ? ALL_PLACES : 1;
     try {
-      places.acquire(needed);
+      if (turn.isAlone()) {
+        next.lockInterruptibly();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new RetryException(
-          Retry.IN_TURN, "The process stopped while the message waited for its turn");
+      throw stopped();
     }
+    unopened.set(turn);
     Runnable restore = GuardedTransactionManager.use(turn);
     return () -> {
       restore.run();
-      places.release(needed);
+      letNextWait();
     };
+  }
+
+  private static RetryException stopped() {
+    return new RetryException(
+        Retry.IN_TURN, "The process stopped while the message waited for its turn");
+  }
+
+  private void letNextWait() {
+    unopened.remove();
+    if (next.isHeldByCurrentThread()) {
+      next.unlock();
+    }
+  }
+
+  private void openNow(Exchange exchange) {
+    open(
+        Delivery.of(exchange),
+        opening -> {
+          if (!opening.isEmpty()) {
+            jdbc.execute(String.join(";", opening));
+          }
+          return null;
+        });
+  }
+
+  /**
+   * Waits for the turn, and runs a transaction's first statement in the same round trip.
+   *
+   * @param delivery null for a batch
+   * @param first runs the given statements, followed by its own
+   */
+  <T> T open(Delivery delivery, Function<List<String>, T> first) {
+    Turn turn = unopened.get();
+    if (turn == null) {
+      return first.apply(List.of());
+    }
+    if (turn.waits()) {
+      // After a failure, the session may still have the turn.
+      sessionReset.afterTransaction();
+    }
+    try {
+      Runnable hasTurn = lockWaits.watch(delivery, turn.isAlone());
+      T result = await(turn, first);
+      hasTurn.run();
+      return result;
+    } finally {
+      letNextWait();
+    }
+  }
+
+  private <T> T await(Turn turn, Function<List<String>, T> first) {
+    while (!Thread.currentThread().isInterrupted()) {
+      long start = System.nanoTime();
+      try {
+        return first.apply(turn.opening());
+      } catch (DataAccessException e) {
+        boolean hasTimedOut = SqlState.isLockTimeout(e);
+        if (!hasTimedOut || System.nanoTime() - start < Turn.MAX_WAIT.toNanos()) {
+          if (turn.locksTables() && (hasTimedOut || SqlState.isCancelled(e))) {
+            conflicts.leaveTablesAlone();
+          }
+          throw e;
+        }
+      }
+      jdbc.execute("ROLLBACK; SELECT pg_advisory_unlock_all()");
+      conflicts.warn(
+          "The messages of {} have waited 10 seconds for their turn. It is held by {}. If that process is frozen, end its session with pg_terminate_backend(pid), or wait until PostgreSQL ends it after two minutes. Otherwise, make the handler faster, or let it run concurrently",
+          jdbc.queryForObject(HOLDERS, String.class, LOCK_CLASS, consumer.hashCode()));
+    }
+    throw stopped();
   }
 }

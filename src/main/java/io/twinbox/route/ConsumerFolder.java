@@ -125,7 +125,7 @@ public final class ConsumerFolder {
    * @param read the folder's {@link #statements}
    */
   public RunMode runMode(HandlerSql read, Environment settings) {
-    Concurrency handler = read.concurrency(inTransaction);
+    Concurrency handler = read.concurrency(inTransaction, camel);
     Stream.concat(
             Steps.of(handlerDefinitions()).stream()
                 .filter(step -> JavaSteps.runsJava(step, camel))

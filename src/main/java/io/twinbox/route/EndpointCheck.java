@@ -246,7 +246,7 @@ record EndpointCheck(
       return null;
     }
     Statement statement =
-        Statement.of(sql.getQuery(), camel, step).with(CheckedUpdates.option(sql));
+        Statement.of(sql.getQuery(), camel, step).with(CheckedUpdates.option(sql), step);
     statements.add(statement);
     // Make the endpoint run exactly the SQL text that was just checked.
     sql.setQuery(statement.placeholders().sql());
@@ -279,7 +279,7 @@ record EndpointCheck(
                   + " headers: `:?name` with `useHeadersAsParameters: true`."));
     } else {
       String jdbc = parameters ? statement : statement.replaceAll("\\?\\??", "??");
-      Statement inline = Statement.inline(jdbc, mark, step).with(Statement.NoRows.SCRIPT);
+      Statement inline = Statement.inline(jdbc, mark, step).with(Statement.NoRows.SCRIPT, null);
 
       statements.add(inline);
     }

@@ -12,35 +12,43 @@ import org.springframework.core.env.Environment;
 /**
  * How a consumer's handler runs beside its other messages.
  *
- * @param description a sentence for {@code check} and the log, which begins with "runs"
- * @param readTables see {@link Concurrency#readTables}. This and the next two are computed once
+ * @param description what {@code check} and the log say after "the handler"
+ * @param readTables see {@link Concurrency#readTables}, also for the next two
  */
 public record RunMode(
     Mode mode,
     String description,
     List<String> readTables,
     boolean readsOtherTables,
-    List<String> contestedTables,
-    Concurrency handler) {
+    List<String> contestedTables) {
 
   private static final String SETTING = "spring.datasource.hikari.transaction-isolation";
 
+  private static final String READ_COMMITTED_FITS =
+      "if it locks everything that it checks, and orders its rows by a sequence or clock_timestamp(), because now() is from before the wait for a lock";
+
   static RunMode of(Concurrency handler, Environment settings) {
-    Choice choice = TopicSettings.isSet(settings, SETTING) ? named(settings) : handler.choose();
+    boolean isNamed = TopicSettings.isSet(settings, SETTING);
+    Choice choice = isNamed ? named(settings) : handler.choose();
     String description =
         switch (choice.mode()) {
           case READ_COMMITTED -> "runs concurrently at READ COMMITTED, because %s";
           case SERIALIZABLE -> "runs concurrently at SERIALIZABLE, because %s";
           case ONE_AT_A_TIME ->
-              "runs one message at a time, because %1$s. To run it concurrently, add `%2$s=TRANSACTION_SERIALIZABLE` to its topic.properties. Write TRANSACTION_READ_COMMITTED instead if it locks everything that it checks, or has to wait for your application's locks (docs/handlers.md#concurrent-messages)";
+              "runs one message at a time, because %s. To run it concurrently, add `%s=TRANSACTION_READ_COMMITTED` to its topic.properties %s. Write TRANSACTION_SERIALIZABLE instead if it never has to see what it has waited for (docs/handlers.md#concurrent-messages)";
+          case REFUSED ->
+              "has no safe isolation level, because %s. At SERIALIZABLE, it would miss what the lock has waited for, and at READ COMMITTED, it could overwrite another update. Read that table with FOR UPDATE. Or add `%s=TRANSACTION_READ_COMMITTED` to its topic.properties %s. Write TRANSACTION_SERIALIZABLE instead if it never has to see what it has waited for (docs/handlers.md#concurrent-messages)";
         };
+    if (!isNamed && handler.readsBesideLock()) {
+      description +=
+          ". Stop this consumer's processes of 0.13.0 first, which run it at SERIALIZABLE";
+    }
     return new RunMode(
         choice.mode(),
-        description.formatted(choice.reason(), SETTING),
+        description.formatted(choice.reason(), SETTING, READ_COMMITTED_FITS),
         handler.readTables(choice.mode()),
         handler.readsOtherTables(),
-        handler.contestedTables(),
-        handler);
+        handler.contestedTables());
   }
 
   private static Choice named(Environment settings) {

@@ -27,6 +27,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.LineNumberAware;
+import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.support.ResourceHelper;
 import org.postgresql.util.ServerErrorMessage;
 
@@ -35,6 +36,7 @@ import org.postgresql.util.ServerErrorMessage;
  *
  * @param placeholders in the statement without what follows its end
  * @param inline whether it stands in the step, where Camel joins its lines
+ * @param step the `sql` step that runs it, or null
  */
 public record Statement(
     SqlText text,
@@ -42,7 +44,8 @@ public record Statement(
     String file,
     int firstLine,
     boolean inline,
-    NoRows noRows) {
+    NoRows noRows,
+    ProcessorDefinition<?> step) {
 
   /** What happens if a write changes no row. The rule does not cover scripts. */
   public enum NoRows {
@@ -109,11 +112,18 @@ public record Statement(
   }
 
   private Statement(SqlText text, char mark, String file, int firstLine, boolean inline) {
-    this(text, SqlParameters.of(text.withoutEnd(), mark), file, firstLine, inline, NoRows.FAIL);
+    this(
+        text,
+        SqlParameters.of(text.withoutEnd(), mark),
+        file,
+        firstLine,
+        inline,
+        NoRows.FAIL,
+        null);
   }
 
-  Statement with(NoRows rule) {
-    return new Statement(text, placeholders, file, firstLine, inline, rule);
+  Statement with(NoRows rule, ProcessorDefinition<?> sqlStep) {
+    return new Statement(text, placeholders, file, firstLine, inline, rule, sqlStep);
   }
 
   /** Returns the name of the statement's file and, unless it is the whole file, its line. */

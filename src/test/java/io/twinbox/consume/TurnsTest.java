@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -18,15 +20,30 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Tests handlers beside other messages, reloads and an application's transactions. */
+@ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class TurnsTest extends TwinboxTest {
 
   private static final String TURN = "pg_locks WHERE classid = %d".formatted(0x74776278);
+
+  private static final String KEY = "%d, %d".formatted(0x74776278, "ledger".hashCode());
+
+  /** The gate asks for a lock, so a handler with it has to name this level. */
+  private static final String SERIALIZABLE =
+      "spring.datasource.hikari.transaction-isolation=TRANSACTION_SERIALIZABLE";
+
+  private static final String LOCKS_ITS_ROW =
+      "SELECT FROM counter WHERE id = :#name FOR UPDATE; INSERT INTO invoice VALUES (:#name, any_discount())";
 
   @AutoClose private Connection application;
 
@@ -97,7 +114,8 @@ class TurnsTest extends TwinboxTest {
     String count = "UPDATE counter SET n = n + 1 WHERE id = 1";
     consume(
         "SELECT pass(:#name) FROM discount; %s; INSERT INTO invoice VALUES (:#name)"
-            .formatted(count));
+            .formatted(count),
+        SERIALIZABLE);
     inApplication("SELECT pg_advisory_lock(1)");
     publish("large");
 
@@ -106,10 +124,6 @@ class TurnsTest extends TwinboxTest {
       // Once the large message has its snapshot, a rival takes the next number, unless it must
       // wait.
       awaitSessionsAtGate(1);
-      String began =
-          jdbc.queryForObject(
-              "SELECT CAST(max(xact_start) AS text) FROM pg_stat_activity WHERE query LIKE 'SELECT pass%'",
-              String.class);
       if (losesToApplication) {
         CompletableFuture<?> update = CompletableFuture.runAsync(() -> jdbc.execute(count));
         eventually().until(() -> update.isDone() || count("pg_locks WHERE NOT granted") > 0);
@@ -122,10 +136,7 @@ class TurnsTest extends TwinboxTest {
                         + count(TURN + " AND mode = 'ExclusiveLock'")
                     > 0);
       }
-      inApplication("SELECT pg_advisory_unlock(1)");
-      eventually()
-          .until(() -> count("pg_stat_activity WHERE xact_start = '%s'".formatted(began)) == 0);
-      inApplication("SELECT pg_advisory_lock(1)");
+      letOneAttemptPass();
     }
 
     assertThat(count("invoice WHERE name = 'large'")).isOne();
@@ -137,7 +148,8 @@ class TurnsTest extends TwinboxTest {
   void aTableThatTheHandlerTruncatesIsNotLockedInAdvanceBecauseTwoMessagesWouldDeadlock()
       throws Exception {
     consume(
-        "SELECT pass(:#name); TRUNCATE discount; INSERT INTO discount VALUES (1); INSERT INTO invoice SELECT :#name, amount FROM discount");
+        "SELECT pass(:#name); TRUNCATE discount; INSERT INTO discount VALUES (1); INSERT INTO invoice SELECT :#name, amount FROM discount",
+        SERIALIZABLE);
     publish("first");
     awaitInvoices("total = 1", 1);
     inApplication("SELECT pg_advisory_lock(1)");
@@ -152,14 +164,16 @@ class TurnsTest extends TwinboxTest {
   }
 
   @Test
-  void oneWorkerWaitsForTheTurnAsLongAsItTakes() throws Exception {
+  void oneWorkerWaitsForTheTurnAsLongAsItTakesAndSaysWhoHasIt(CapturedOutput log) throws Exception {
     consume(
         "INSERT INTO invoice VALUES (:#name, any_discount())",
         "twinbox.consume.lock-timeout=100ms");
-    inApplication("SELECT pg_advisory_lock(%d, %d)".formatted(0x74776278, "ledger".hashCode()));
+    inApplication("SELECT pg_advisory_lock(%s)".formatted(KEY));
 
     IntStream.range(0, 5).forEach(i -> publish("event-" + i));
 
+    int holder = application.unwrap(PGConnection.class).getBackendPID();
+    eventually().until(() -> log.getAll().contains("It is held by pid " + holder));
     eventually().until(() -> count(TURN + " AND waitstart < now() - interval '1 second'") > 0);
     assertThat(count(TURN + " AND NOT granted")).isOne();
     assertThat(count("inbox_message")).isZero();
@@ -170,9 +184,7 @@ class TurnsTest extends TwinboxTest {
   @Test
   void aMessageThatAnApplicationBlocksGivesUpItsTurnAndLaterSeesWhatThatHasWritten()
       throws Exception {
-    consume(
-        "SELECT FROM counter WHERE id = :#name FOR UPDATE; INSERT INTO invoice VALUES (:#name, any_discount())",
-        "twinbox.consume.lock-timeout=1h");
+    consume(LOCKS_ITS_ROW, "twinbox.consume.lock-timeout=1h");
     inApplication(
         "BEGIN; SELECT FROM counter WHERE id = 1 FOR UPDATE; UPDATE discount SET amount = 30");
     publish("1");
@@ -184,6 +196,135 @@ class TurnsTest extends TwinboxTest {
     awaitInvoices("name = '2'", 1);
     inApplication("COMMIT");
     awaitInvoices("name = '1' AND total = 30", 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"amount FROM discount", "any_discount()"})
+  void aMessageBeginsAfterItsWaitForTheTurn(String discount) throws Exception {
+    jdbc.execute("ALTER TABLE invoice ADD at timestamptz DEFAULT now()");
+    consume("INSERT INTO invoice SELECT :#name, " + discount);
+    // This is how another process runs a message alone, at READ COMMITTED.
+    inApplication("BEGIN; SELECT pg_advisory_xact_lock(%s)".formatted(KEY));
+    publish("second");
+    awaitBlockedSessions(1);
+
+    inApplication(
+        "UPDATE discount SET amount = 30; INSERT INTO invoice VALUES ('first', 0, clock_timestamp()); COMMIT");
+
+    awaitInvoices("true", 2);
+    assertThat(jdbc.queryForList("SELECT total FROM invoice ORDER BY at", Integer.class))
+        .containsExactly(0, 30);
+  }
+
+  @Test
+  void theNextMessageAlreadyWaitsInTheDatabase() throws Exception {
+    consume("SELECT pass(:#name); INSERT INTO invoice VALUES (:#name, any_discount())");
+    inApplication("SELECT pg_advisory_lock(1)");
+    publish("large");
+    awaitSessionsAtGate(1);
+
+    IntStream.range(0, 3).forEach(i -> publish("small-" + i));
+
+    eventually().until(() -> count(TURN + " AND NOT granted") == 1);
+    inApplication("SELECT pg_advisory_unlock(1)");
+    awaitInvoices("true", 4);
+  }
+
+  @Test
+  void mostMessagesForALockedRowGiveUpAtOnce() throws Exception {
+    consume(LOCKS_ITS_ROW);
+    inApplication("BEGIN; SELECT FROM counter WHERE id = 1 FOR UPDATE");
+    Set<String> longWaits = new HashSet<>();
+
+    IntStream.range(0, 30).forEach(i -> publish("{}", Map.of("outbox_id", "id-" + i, "name", "1")));
+    publish("2");
+
+    eventually()
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> {
+          longWaits.addAll(poll(jdbc, it -> it.queryForList(waitsLongerThan(200), String.class)));
+          return count("inbox_message") == 30 && count("invoice") == 1;
+        });
+    assertThat(longWaits).hasSizeLessThan(10);
+    inApplication("COMMIT");
+    awaitInvoices("true", 31);
+  }
+
+  private static String waitsLongerThan(int millis) {
+    return "SELECT waitstart FROM pg_locks WHERE locktype = 'transactionid' AND waitstart < now() - interval '%d ms'"
+        .formatted(millis);
+  }
+
+  @Test
+  void aRetryCanWinARowThatIsNeverFree() throws Exception {
+    consume(LOCKS_ITS_ROW);
+    inApplication("BEGIN; SELECT FROM counter WHERE id = 1 FOR UPDATE");
+    publish("1");
+
+    eventually().until(() -> count("(%s) AS w".formatted(waitsLongerThan(800))) > 0);
+    try (Connection next = jdbc.getDataSource().getConnection()) {
+      CompletableFuture<?> queued =
+          CompletableFuture.runAsync(() ->
+              new JdbcTemplate(new SingleConnectionDataSource(next, true))
+                  .execute("BEGIN; SELECT FROM counter WHERE id = 1 FOR UPDATE"));
+      awaitBlockedSessions(2);
+      inApplication("COMMIT");
+      queued.get();
+
+      assertThat(count("invoice")).isOne();
+    }
+  }
+
+  @Test
+  void afterATablesLockHasTimedOutTheApplicationIsLeftAlone(CapturedOutput log) throws Exception {
+    String count = "UPDATE counter SET n = n + 1 WHERE id = 1";
+    consume(
+        "SELECT pass(:#name); %s; INSERT INTO invoice VALUES (:#name)".formatted(count),
+        SERIALIZABLE);
+    try (Connection open = jdbc.getDataSource().getConnection()) {
+      open.createStatement().execute("BEGIN; UPDATE counter SET n = 1 WHERE id = 2");
+      inApplication("SELECT pg_advisory_lock(1)");
+      publish("large");
+
+      for (int losses = 0; losses < 7; losses++) {
+        awaitSessionsAtGate(1);
+        jdbc.execute(count);
+        letOneAttemptPass();
+      }
+      inApplication("SELECT pg_advisory_unlock(1)");
+
+      awaitInvoices("true", 1);
+    }
+    assertThat(log.getAll())
+        .containsOnlyOnce("locks their writes out of the tables [public.counter]");
+  }
+
+  private void letOneAttemptPass() throws SQLException {
+    String began =
+        jdbc.queryForObject(
+            "SELECT CAST(max(xact_start) AS text) FROM pg_stat_activity WHERE query LIKE 'SELECT pass%' AND state = 'active'",
+            String.class);
+    inApplication("SELECT pg_advisory_unlock(1)");
+    eventually()
+        .until(() -> count("pg_stat_activity WHERE xact_start = '%s'".formatted(began)) == 0);
+    inApplication("SELECT pg_advisory_lock(1)");
+  }
+
+  @Test
+  void messagesThatAllChangeOneRowSoonStopConflicting(CapturedOutput log) throws Exception {
+    jdbc.execute("CREATE SEQUENCE attempts");
+    consume(
+        "SELECT nextval('attempts'), pg_sleep(0.005) FROM discount; UPDATE counter SET n = n + 1 WHERE id = 1; INSERT INTO invoice VALUES (:#name)");
+
+    publish(
+        IntStream.range(0, 200)
+            .mapToObj(i -> message("{}", Map.of("outbox_id", "id-" + i, "name", "a"), ""))
+            .toList());
+
+    awaitInvoices("true", 200);
+    assertThat(count("counter WHERE n = 200")).isOne();
+    assertThat(jdbc.queryForObject("SELECT last_value FROM attempts", Long.class)).isLessThan(260);
+    assertThat(log.getAll()).containsOnlyOnce("lose conflicts, so they run one at a time");
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,8 +24,8 @@ class FirstQueryTest extends TwinboxTest {
   void aQuerySentTogetherWithBeginIsPartOfTheTransaction(String options) throws SQLException {
     try (Connection connection = connect(options)) {
       for (int id = 1; id <= 8; id++) {
-        insert.run(connection, ResultSet::next, "" + id);
-        assertThat(insert.run(connection, ResultSet::next, "" + -id)).isTrue();
+        insert.run(connection, List.of(), ResultSet::next, "" + id);
+        assertThat(insert.run(connection, List.of(), ResultSet::next, "" + -id)).isTrue();
         assertThat(count("taken WHERE abs(id) = " + id)).isZero();
         if (id % 2 == 0) {
           connection.commit();
@@ -41,7 +42,7 @@ class FirstQueryTest extends TwinboxTest {
   void autoCommitStaysOffIfTheQueryThatBeginsATransactionFails() throws SQLException {
     try (Connection connection = connect("");
         Statement statement = connection.createStatement()) {
-      assertThatThrownBy(() -> insert.run(connection, ResultSet::next, "no number"))
+      assertThatThrownBy(() -> insert.run(connection, List.of(), ResultSet::next, "no number"))
           .hasFieldOrPropertyWithValue("SQLState", "22P02");
       connection.rollback();
 

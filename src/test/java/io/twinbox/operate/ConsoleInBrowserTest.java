@@ -499,6 +499,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
   }
 
   private void pauseAndResume() {
+    see("The handler runs concurrently at READ COMMITTED");
     find(By.cssSelector("[aria-label='Pause ledger']")).sendKeys(Keys.ENTER);
     see("This would pause ledger");
     commit("Paused by postgres/");

@@ -99,7 +99,9 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     Known known = statement.known;
     if (known == null || !known.types.isCurrent(database) || !known.tables.confirm(database)) {
       ParameterTypes types = new ParameterTypes(statement.parameters, database);
-      known = new Known(types, versions.snapshot(types.model(new Catalog(database)), database));
+      Catalog catalog = new Catalog(database);
+      types.model(catalog);
+      known = new Known(types, versions.snapshot(catalog));
       statement.known = known;
     }
     return known;

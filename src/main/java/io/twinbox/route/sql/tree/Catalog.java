@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,6 +87,12 @@ public final class Catalog {
       boolean mayExclude) {}
 
   final Connection connection;
+
+  /** What has been looked up, including names that were not found. */
+  final Set<Table> tables = new HashSet<>();
+
+  final Set<String> functions = new HashSet<>();
+
   private final JdbcTemplate jdbc;
   private final Map<List<Object>, List<?>> answers = new HashMap<>();
 
@@ -127,7 +134,9 @@ public final class Catalog {
                 row.getBoolean("is_stable"),
                 row.getBoolean("is_twinbox"),
                 row.getBoolean("is_of_extension"));
-    return query("routines", routine, name.oid(), name.schema(), name.name());
+    List<Routine> found = query("routines", routine, name.oid(), name.schema(), name.name());
+    functions.add(found.isEmpty() ? String.valueOf(name.name()) : found.getFirst().name());
+    return found;
   }
 
   Table table(Name name) {
@@ -147,9 +156,13 @@ public final class Catalog {
                 row.getString("lock_name"),
                 row.getBoolean("may_exclude"));
     String written = String.valueOf(name.name());
-    return query("table", table, name.oid(), name.schema(), name.name()).stream()
-        .findAny()
-        .orElse(new Table(0, written, written, false, List.of(), Set.of(), List.of(), null, false));
+    Table found =
+        query("table", table, name.oid(), name.schema(), name.name()).stream()
+            .findAny()
+            .orElse(
+                new Table(0, written, written, false, List.of(), Set.of(), List.of(), null, false));
+    tables.add(found);
+    return found;
   }
 
   private static Set<Integer> derivedColumns(ResultSet table) throws SQLException {
@@ -169,13 +182,18 @@ public final class Catalog {
       write.table().oid(), write.action().events, write.updated().toArray(Integer[]::new)
     };
     Effects effects = new Effects();
+    // The write itself is the row with no function.
     for (long function : query("triggers", (row, _) -> row.getLong(1), arguments)) {
-      routines(Name.of(function)).forEach(effects::call);
+      if (function == 0) {
+        effects.inOrder.add(Effects.WRITE);
+      } else {
+        routines(Name.of(function)).forEach(effects::call);
+      }
     }
     RowMapper<Map.Entry<Long, Action>> cascade =
         (row, _) -> Map.entry(row.getLong(1), Action.valueOf(row.getString(2)));
     for (Map.Entry<Long, Action> child : query("cascades", cascade, arguments)) {
-      effects.accesses.add(
+      effects.add(
           new Access(
               child.getValue(), table(Name.of(child.getKey())), null, Access.ANY_COLUMN, Map.of()));
     }

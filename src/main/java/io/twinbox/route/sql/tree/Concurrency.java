@@ -7,13 +7,11 @@ import io.twinbox.route.sql.tree.Effects.Search;
 import io.twinbox.route.sql.tree.SqlModel.Code;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Decides how a handler has to run, so that it has the same effect in a backlog as with one message
@@ -25,7 +23,9 @@ public final class Concurrency {
     READ_COMMITTED,
     SERIALIZABLE,
     /** At READ COMMITTED, which sees what an application has changed while holding a lock. */
-    ONE_AT_A_TIME
+    ONE_AT_A_TIME,
+    /** Neither level is safe. */
+    REFUSED
   }
 
   /** A mode, and the reason for it, which can follow the word "because". */
@@ -35,34 +35,40 @@ public final class Concurrency {
    * One use of a table, and who makes it.
    *
    * @param failsWithoutRow whether the message fails if the search finds no row
-   * @param names returns the names of the parameters that a value is made of
+   * @param mayHaveLock whether this is in a function or trigger of a step in which one of those
+   *     asks for a lock
    */
   private record Use(
       String who,
       Code code,
       Access access,
       boolean failsWithoutRow,
-      Function<Value, Set<String>> names) {
+      boolean mayHaveLock,
+      RowKeys keys) {
 
-    /** Returns whether this inserts the row that the other searches for by a unique key. */
-    boolean insertsRowOf(Use search) {
-      Map<Integer, Value> wanted = search.access.search().fixed();
-      return table().uniqueKeys().stream()
-          .filter(wanted.keySet()::containsAll)
-          .anyMatch(key ->
+    boolean searchesOneRow() {
+      return hasKey(key -> key.stream().allMatch(it -> keys.isSingle(wanted(it))));
+    }
+
+    /** Returns whether an earlier statement has inserted the rows that this searches for by key. */
+    boolean searchesRowsOf(Use insert) {
+      // A variable means the same only within one function, and one statement has one snapshot.
+      return code.equals(insert.code) != isDirect()
+          && hasKey(key ->
               key.stream()
-                  .allMatch(column -> {
-                    Value inserted = access.inserted().getOrDefault(column, Value.unknown());
-                    String spelling = wanted.get(column).spelling;
-                    if (spelling != null || !isDirect()) {
-                      // A variable's name means the same only within one function.
-                      return code.equals(search.code)
-                          && Objects.equals(spelling, inserted.spelling);
-                    }
-                    Set<String> given = names.apply(inserted);
-                    Set<String> searched = search.names.apply(wanted.get(column));
-                    return searched.isEmpty() ? given.isEmpty() : given.containsAll(searched);
-                  }));
+                  .allMatch(it ->
+                      insert.access.inserted().get(it) instanceof Value inserted
+                          && keys.isAmong(wanted(it), insert.keys, inserted)));
+    }
+
+    private boolean hasKey(Predicate<Set<Integer>> test) {
+      return table().uniqueKeys().stream()
+          .filter(access.search().fixed().keySet()::containsAll)
+          .anyMatch(test);
+    }
+
+    private Value wanted(int column) {
+      return access.search().fixed().get(column);
     }
 
     boolean isDirect() {
@@ -84,38 +90,51 @@ public final class Concurrency {
 
   private final List<Use> uses = new ArrayList<>();
   private final List<String> unknown = new ArrayList<>();
-  private final List<Table> named = new ArrayList<>();
-  private boolean takesLock;
+  private final WriteOrder order = new WriteOrder();
+  private boolean stepAsksForLock;
   private boolean excludesReaders;
+
+  /**
+   * A function or trigger that asks for a lock, and one that catches a conflict. Each may be null.
+   */
+  private String locker;
+
+  private String catcher;
 
   /**
    * Adds one of the handler's steps. They must come in the order of the route.
    *
-   * @param names the names of its parameters, in the order of the model's
+   * @param names see {@link RowKeys}. That of a list begins with "in:"
    * @param mustChangeRows whether the step fails if one of its updates finds no row
    */
   public void add(
       String place, SqlModel model, List<String> names, boolean mustChangeRows, Catalog catalog) {
-    for (Code code : model.reach(catalog)) {
+    model.statements.forEach(statement -> order.follow(statement.effects(), catalog));
+    List<Code> reached = model.reach(catalog);
+    boolean locksInside =
+        reached.stream().anyMatch(it -> it.routine() != null && it.effects().takesLock);
+    for (Code code : reached) {
       boolean isDirect = code.routine() == null;
       String who =
           isDirect || code.routine().name().isEmpty()
               ? place
               : "the function %s, which %s runs,".formatted(code.routine().name(), place);
-      takesLock |= isDirect && code.effects().takesLock;
+      stepAsksForLock |= isDirect && code.effects().takesLock;
+      locker = !isDirect && code.effects().takesLock ? who : locker;
+      catcher = code.effects().catchesConflicts ? who : catcher;
       excludesReaders |= code.effects().excludesReaders;
       if (code.effects().isOpaque) {
         addUnknown(who + " has code that may read any table");
       }
       for (Access access : code.effects().accesses) {
-        named.add(access.table());
         Use use =
             new Use(
                 who,
                 code,
                 access,
                 mustChangeRows && isDirect && access.action() == Action.UPDATE,
-                value -> model.namesIn(value, names));
+                locksInside && !isDirect,
+                new RowKeys(model.parameters, names));
         if (access.table().isView()) {
           addUnknown(use.says("uses the view %s, whose tables are unknown"));
         }
@@ -132,23 +151,66 @@ public final class Concurrency {
     unknown.add(description);
   }
 
+  /**
+   * A serializable transaction misses what it has waited for, and one at READ COMMITTED can
+   * overwrite an application's update.
+   */
   public Choice choose() {
-    // A snapshot from before a lock would miss what the lock has waited for.
-    return uses.stream()
-        .filter(use -> use.isDirect() && !takesLock)
-        .flatMap(use -> asksForSnapshot(use).stream())
-        .map(reason -> new Choice(Mode.SERIALIZABLE, reason))
-        .findFirst()
-        .or(() ->
-            Stream.concat(uses.stream().flatMap(use -> race(use).stream()), unknown.stream())
-                .map(reason -> new Choice(Mode.ONE_AT_A_TIME, reason))
-                .findFirst())
-        .orElse(
-            new Choice(
-                Mode.READ_COMMITTED, "it reads no row that it can change without locking it"));
+    Optional<String> read = first(this::asksForSnapshot);
+    if (read.isPresent() && locker == null) {
+      return new Choice(Mode.SERIALIZABLE, read.get());
+    }
+    Optional<String> overwrite = read.flatMap(_ -> first(this::mayOverwrite));
+    if (overwrite.isPresent()) {
+      return new Choice(
+          Mode.REFUSED, "%s asks for a lock, but %s".formatted(locker, overwrite.get()));
+    }
+    Optional<String> race = first(this::race);
+    if (race.isEmpty() && unknown.isEmpty()) {
+      return new Choice(
+          Mode.READ_COMMITTED, "it reads no row that it can change without locking it");
+    }
+    if (stepAsksForLock || locker != null || !unknown.isEmpty()) {
+      return new Choice(Mode.ONE_AT_A_TIME, unknown.isEmpty() ? race.get() : unknown.getFirst());
+    }
+    if (order.lateRead != null) {
+      return new Choice(
+          Mode.ONE_AT_A_TIME,
+          "%s. It reads %s after a write, which may have waited for your application's lock"
+              .formatted(race.get(), order.lateRead));
+    }
+    return catcher == null
+        ? new Choice(Mode.SERIALIZABLE, race.get())
+        : new Choice(
+            Mode.ONE_AT_A_TIME,
+            "%s. And %s catches errors that a conflict can cause".formatted(race.get(), catcher));
+  }
+
+  /** Returns whether only the lock of a function or trigger keeps it from being serializable. */
+  public boolean readsBesideLock() {
+    return locker != null && first(this::asksForSnapshot).isPresent();
+  }
+
+  private Optional<String> first(Function<Use, Optional<String>> problem) {
+    return uses.stream().flatMap(use -> problem.apply(use).stream()).findFirst();
+  }
+
+  private Optional<String> mayOverwrite(Use use) {
+    Predicate<Use> mayFollow =
+        it ->
+            it.action().changesRows()
+                && !it.mayHaveLock()
+                && !it.code().effects().excludesReaders
+                && !(it.isDirect() && isEarlier(it, use));
+    return use.action() == Action.READ && !use.mayHaveLock() && any(use, mayFollow)
+        ? Optional.of(use.says("reads %s without one, and the handler then changes that table"))
+        : Optional.empty();
   }
 
   private Optional<String> asksForSnapshot(Use use) {
+    if (!use.isDirect() || stepAsksForLock) {
+      return Optional.empty();
+    }
     if (use.action() == Action.READ) {
       return Optional.of(use.says("reads %s without a lock"));
     }
@@ -165,7 +227,7 @@ public final class Concurrency {
     if (use.action().reads() && any(use, other -> other.action().writes())) {
       problem =
           "reads %s, which the handler also changes, and no lock is known to cover those rows";
-    } else if (search != null && !(use.failsWithoutRow() && use.access().searchesByKey())) {
+    } else if (search != null && !(use.failsWithoutRow() && use.searchesOneRow())) {
       // A search locks only the rows that it finds, so it can miss one that is about to match.
       if (any(use, other -> other.action().inserts() && !isSafe(use, other))) {
         problem = "searches %s, into which the handler also inserts, and no lock covers a new row";
@@ -178,21 +240,22 @@ public final class Concurrency {
   }
 
   /**
-   * Returns whether a search for one row is safe from another message's write. An earlier insert of
-   * the same key has waited for that row. And if an update skips the row, that is as if it had come
+   * Returns whether a search by key is safe from another message's write. An earlier insert of the
+   * same key has waited for that row. And if an update skips the row, that is as if it had come
    * first.
    */
   private boolean isSafe(Use search, Use write) {
-    return search.access().searchesByKey()
-        && (write.equals(search)
-            || (write.action().inserts()
-                && isEarlier(write, search)
-                && any(
-                    search,
-                    it ->
-                        it.action() == write.action()
-                            && isEarlier(it, search)
-                            && it.insertsRowOf(search))));
+    if (write.equals(search)) {
+      return search.searchesOneRow();
+    }
+    return write.action().inserts()
+        && isEarlier(write, search)
+        && any(
+            search,
+            it ->
+                it.action() == write.action()
+                    && isEarlier(it, search)
+                    && search.searchesRowsOf(it));
   }
 
   private boolean isEarlier(Use one, Use other) {
@@ -244,9 +307,5 @@ public final class Concurrency {
         .distinct()
         .sorted()
         .toList();
-  }
-
-  List<Table> tables() {
-    return named;
   }
 }

@@ -5,6 +5,7 @@ import io.twinbox.route.sql.tree.Catalog.Routine;
 import io.twinbox.route.sql.tree.Catalog.Table;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ final class Effects {
 
   enum Action {
     READ(0),
-    /** A read by a row security policy or a rule, which the statement's author may not know of. */
+    /** A read that does not look like one: by a policy, a rule, or a condition on the time. */
     IMPLIED_READ(0),
     /** A read that keeps others from changing or locking its rows. */
     LOCK(0),
@@ -38,6 +39,10 @@ final class Effects {
 
     boolean inserts() {
       return (events & INSERT.events) != 0;
+    }
+
+    boolean changesRows() {
+      return (events & ~INSERT.events) != 0;
     }
 
     boolean writes() {
@@ -75,6 +80,10 @@ final class Effects {
       }
     }
 
+    static Access impliedRead(Table table) {
+      return new Access(Action.IMPLIED_READ, table, null, Set.of(), Map.of());
+    }
+
     boolean searchesByKey() {
       return table.uniqueKeys().stream().anyMatch(search.fixed().keySet()::containsAll);
     }
@@ -87,8 +96,20 @@ final class Effects {
     }
   }
 
+  /** Among the consequences of a write, the moment of that write itself. */
+  static final Object WRITE = new Object();
+
   final List<Access> accesses = new ArrayList<>();
   final Set<Routine> calls = new LinkedHashSet<>();
+
+  /** The accesses and calls, in the order in which they happen. */
+  final List<Object> inOrder = new ArrayList<>();
+
+  /** The names that hold the current time, including a function's variables. */
+  final Set<String> times = new HashSet<>(Variables.TIMES);
+
+  /** Whether it catches an error that a conflict can cause, and might go on with old data. */
+  boolean catchesConflicts;
 
   /** Whether it asks for a lock, in contrast to the locks that every write takes. */
   boolean takesLock;
@@ -110,6 +131,12 @@ final class Effects {
       takesLock |= routine.name().contains("advisory") && !routine.name().contains("unlock");
     } else {
       calls.add(routine);
+      inOrder.add(routine);
     }
+  }
+
+  void add(Access access) {
+    accesses.add(access);
+    inOrder.add(access);
   }
 }

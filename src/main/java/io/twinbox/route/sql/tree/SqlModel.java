@@ -5,7 +5,6 @@ import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.errors.SqlState;
 import io.twinbox.route.sql.tree.Catalog.Routine;
-import io.twinbox.route.sql.tree.Catalog.Table;
 import io.twinbox.route.sql.tree.Effects.Access;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLWarning;
@@ -50,6 +47,7 @@ public final class SqlModel {
   final List<Value> parameters = new ArrayList<>();
 
   private boolean hasAllTrees = true;
+  private boolean mayReturnRows;
 
   /**
    * @param jdbc one or more statements, with {@code ?} for each parameter
@@ -63,6 +61,7 @@ public final class SqlModel {
       Analysis analysis = exact.orElseGet(() -> words.analyse(catalog));
       words.procedures(catalog).forEach(analysis.effects()::call);
       statements.add(analysis);
+      mayReturnRows |= words.mayReturnRows();
       for (int number = 1; number <= words.countParameters(); number++) {
         parameters.add(analysis.parameters().getOrDefault(number, Value.of(Value.Kind.PARAMETER)));
       }
@@ -145,13 +144,9 @@ public final class SqlModel {
     return Uses.of(parameters.get(parameter));
   }
 
-  /** Returns the names of the parameters on which a value depends. */
-  Set<String> namesIn(Value value, List<String> names) {
-    Set<Value> sources = value.sources();
-    return IntStream.range(0, Math.min(names.size(), parameters.size()))
-        .filter(i -> sources.contains(parameters.get(i)))
-        .mapToObj(names::get)
-        .collect(Collectors.toSet());
+  /** Returns whether the SQL may return rows, which then replace the body. */
+  public boolean mayReturnRows() {
+    return mayReturnRows;
   }
 
   /** Returns whether the SQL calls a function that PostgreSQL allows to write. */
@@ -190,7 +185,7 @@ public final class SqlModel {
     return reached;
   }
 
-  private static Effects effectsOf(Routine routine, Catalog catalog) {
+  static Effects effectsOf(Routine routine, Catalog catalog) {
     Effects effects = new Effects();
     effects.isOpaque = routine.source() == null;
     // Twinbox's own functions are safe beside each other, and use none of the handler's tables.
@@ -203,12 +198,5 @@ public final class SqlModel {
   /** Returns the functions, triggers and DO blocks that the SQL can run. */
   public List<Routine> routines(Catalog catalog) {
     return reach(catalog).stream().flatMap(code -> Stream.ofNullable(code.routine())).toList();
-  }
-
-  List<Table> tables() {
-    return statements.stream()
-        .flatMap(statement -> statement.effects().accesses.stream())
-        .map(Access::table)
-        .toList();
   }
 }

@@ -10,6 +10,7 @@ import static io.twinbox.route.sql.tree.TreeReader.UPDATE;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import io.twinbox.route.sql.tree.Analysis.Query;
 import io.twinbox.route.sql.tree.Catalog.Name;
 import io.twinbox.route.sql.tree.Effects.Access;
@@ -71,12 +72,16 @@ final class TableReader {
   }
 
   private Query query(String name, Node query) {
-    // INSERT … VALUES … ON CONFLICT is meant to skip a row. Its SELECT would be an item of FROM.
-    boolean maySkip =
-        query.has("onConflict")
-            && query.node("jointree").nodes("fromlist").stream()
-                .allMatch(item -> TreeReader.source(item).has("values_lists"));
+    // INSERT … VALUES … ON CONFLICT is meant to skip a row.
+    boolean maySkip = query.has("onConflict") && insertsValues(query);
     return new Query(name, COMMANDS.get(query.number("commandType")), maySkip, values.value(query));
+  }
+
+  /** The SELECT of an INSERT, which may find no row, would be an item of FROM. */
+  private static boolean insertsValues(Node insert) {
+    return insert.has("jointree")
+        && insert.node("jointree").nodes("fromlist").stream()
+            .allMatch(item -> TreeReader.source(item).has("values_lists"));
   }
 
   private void readValues(Node node) {
@@ -98,17 +103,40 @@ final class TableReader {
     }
   }
 
-  private void readEffects(Node node) {
+  private void readCalls(Node node) {
     Stream.of("funcid", "opfuncid")
         .filter(node::has)
         .flatMap(id -> catalog.routines(Name.of(node.oid(id))).stream())
         .forEach(effects::call);
+  }
+
+  private void readEffects(Node node) {
+    readCalls(node);
+    if (node.is("relkind", "v")) {
+      // The tree has only the view's query. Looking it up makes TableVersions watch it.
+      tableOf(node);
+    }
     effects.takesLock |= node.tag.equals("ROWMARKCLAUSE");
     if (node.tag.equals("RANGETBLREF")) {
       readSource(node.enclosing("QUERY", 0), node.number("rtindex"), TreeReader.source(node));
     } else if (node.tag.equals("QUERY") && !node.is("commandType", SELECT)) {
       readWrite(node, TreeReader.target(node));
+      node.nodes("onConflict", "returningList")
+          .forEach(late -> late.withDescendants().forEach(this::readCalls));
     }
+  }
+
+  /** Returns whether a write compares the time with a column in which others may store theirs. */
+  private boolean comparesTime(Node write, Node table) {
+    Set<Integer> updated = columnsOf(TreeReader.assignments(write));
+    return Streams.stream(write.withDescendants())
+        .filter(node -> node.is("opresulttype", TreeReader.BOOLEAN))
+        .map(comparison -> values.value(comparison).sources())
+        .filter(sources ->
+            sources.stream()
+                .anyMatch(it -> Variables.TIMES.contains(it.name) || "now".equals(it.constant)))
+        .flatMap(sources -> numbersOf(values.columnsOf(table), sources).stream())
+        .anyMatch(it -> updated.contains(it) || tableOf(table).derivedColumns().contains(it));
   }
 
   private void readSource(Node query, int index, Node table) {
@@ -135,6 +163,9 @@ final class TableReader {
   }
 
   private void readWrite(Node query, Node table) {
+    if (comparesTime(query, table)) {
+      effects.add(Access.impliedRead(tableOf(table)));
+    }
     if (query.is("commandType", MERGE)) {
       add(Action.LOCK, table, search(query, table), List.of());
     }
@@ -153,9 +184,11 @@ final class TableReader {
 
   private void readInsert(Node insert, Node table) {
     Map<Integer, Value> row = new HashMap<>();
-    insert
-        .nodes("targetList")
-        .forEach(entry -> row.put(entry.number("resno"), values.value(entry)));
+    if (insertsValues(insert)) {
+      insert
+          .nodes("targetList")
+          .forEach(entry -> row.put(entry.number("resno"), values.value(entry)));
+    }
     Action action = Action.INSERT;
     List<Node> updates = List.of();
     for (Node conflict : insert.nodes("onConflict")) {
@@ -163,7 +196,7 @@ final class TableReader {
           conflict.is("action", CONFLICT_UPDATES) ? Action.INSERT_OR_UPDATE : Action.INSERT_OR_SKIP;
       updates = conflict.nodes("onConflictSet");
     }
-    effects.accesses.add(new Access(action, tableOf(table), null, columnsOf(updates), row));
+    effects.add(new Access(action, tableOf(table), null, columnsOf(updates), row));
     for (Node conflict : insert.nodes("onConflict")) {
       if (conflict.is("action", CONFLICT_SELECTS)) {
         effects.takesLock |= conflict.number("lockStrength") > 0;
@@ -176,8 +209,7 @@ final class TableReader {
   }
 
   private void add(Action action, Node table, Search search, List<Node> assignments) {
-    effects.accesses.add(
-        new Access(action, tableOf(table), search, columnsOf(assignments), Map.of()));
+    effects.add(new Access(action, tableOf(table), search, columnsOf(assignments), Map.of()));
   }
 
   private Catalog.Table tableOf(Node table) {
@@ -198,13 +230,19 @@ final class TableReader {
         .forEach(term -> {
           for (int side = 0; side < 2; side++) {
             if (Collections.disjoint(term.inputs.get(1 - side).sources(), columns.values())) {
-              fixed.put(term.inputs.get(side), term.inputs.get(1 - side));
+              Value wanted = term.inputs.get(1 - side);
+              fixed.put(term.inputs.get(side), term.kind == Value.Kind.IN ? items(wanted) : wanted);
             }
           }
         });
     return new Search(
         numbersOf(columns, filters),
         Maps.toMap(numbersOf(columns, fixed.keySet()), it -> fixed.get(columns.get(it))));
+  }
+
+  /** Returns one of the items of a list, which are unknown unless the statement spells them out. */
+  private static Value items(Value list) {
+    return new Value(Value.Kind.ONE_OF, list.kind == Value.Kind.ARRAY ? list.inputs : List.of());
   }
 
   private static Stream<Value> terms(Value condition) {

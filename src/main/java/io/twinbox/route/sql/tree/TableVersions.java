@@ -7,6 +7,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -58,8 +59,7 @@ public final class TableVersions {
       throws SQLException {
     Map<String, Version> versions = new HashMap<>();
     try (PreparedStatement query = database.prepareStatement(READ)) {
-      query.setObject(
-          1, names.stream().filter(it -> !it.isEmpty()).distinct().toArray(String[]::new));
+      query.setObject(1, names.stream().distinct().toArray(String[]::new));
       query.setObject(2, oids.toArray(Long[]::new));
       try (ResultSet row = query.executeQuery()) {
         while (row.next()) {
@@ -78,24 +78,24 @@ public final class TableVersions {
     }
   }
 
-  public Snapshot snapshot(SqlModel model, Connection database) throws SQLException {
-    return new Snapshot(model.tables(), database);
+  /** Returns the versions of all that has been looked up in the catalog. */
+  public Snapshot snapshot(Catalog used) throws SQLException {
+    return new Snapshot(used);
   }
 
-  public Snapshot snapshot(Concurrency handler, Connection database) throws SQLException {
-    return new Snapshot(handler.tables(), database);
-  }
-
-  /** The versions of some tables when the SQL that uses them was read. */
+  /** The versions of some tables and functions when the SQL that uses them was read. */
   public final class Snapshot {
 
     private final List<Long> oids;
     private final Map<String, Version> versions;
     private volatile long confirmedAt = nanoTime.getAsLong();
 
-    private Snapshot(List<Table> tables, Connection database) throws SQLException {
-      oids = tables.stream().map(Table::oid).toList();
-      versions = read(database, tables.stream().map(Table::name).toList(), oids);
+    private Snapshot(Catalog used) throws SQLException {
+      oids = used.tables.stream().map(Table::oid).toList();
+      List<String> names = new ArrayList<>();
+      used.tables.forEach(it -> names.addAll(List.of(it.name(), it.name() + "()")));
+      used.functions.forEach(it -> names.add(it + "()"));
+      versions = read(used.connection, names, oids);
     }
 
     /** Returns whether the handler's last query has found a change. This asks no database. */

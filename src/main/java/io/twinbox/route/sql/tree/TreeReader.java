@@ -29,11 +29,11 @@ final class TreeReader {
   static final int CONFLICT_SKIPS = 1;
   static final int CONFLICT_UPDATES = 2;
   static final int CONFLICT_SELECTS = 3;
+  static final int BOOLEAN = 16;
 
   private static final int EXPLICIT_CAST = 1;
   private static final int IMPLICIT_CAST = 2;
   private static final int SCALAR_SUBQUERY = 4;
-  private static final int BOOLEAN = 16;
   private static final int RETURNING_OLD = 1;
 
   /** The statement's parameters by their numbers, which begin at 1. */
@@ -92,7 +92,12 @@ final class TreeReader {
       case "TARGETENTRY" -> Value.when(conditionOfList(node.parent), value(node.node("expr")));
       case "VAR" -> variable(node);
       case "PARAM" -> parameter(node);
-      case "CONST" -> Value.of(isTrue(node) ? AND : ONE_OF);
+      case "CONST" ->
+          Value.constant(isTrue(node) ? AND : ONE_OF, node.list("constvalue").toString());
+      // Numbers 1 to 8 are CURRENT_TIMESTAMP and its relatives.
+      case "SQLVALUEFUNCTION" ->
+          Value.constant(
+              ONE_OF, node.number("op") >= 1 && node.number("op") <= 8 ? "now" : node.text("op"));
       case "FUNCEXPR" ->
           node.is("funcformat", EXPLICIT_CAST) || node.is("funcformat", IMPLICIT_CAST)
               ? castByFunction(node)
@@ -356,6 +361,7 @@ final class TreeReader {
 
   private Value function(Kind kind, Node call, String id) {
     Value function = of(kind, call.nodes("args"));
+    function.isSet = call.is("funcretset", true);
     for (Catalog.Routine routine : catalog.routines(Catalog.Name.of(call.oid(id)))) {
       function.name = routine.isBuiltIn() ? routine.name() : "";
       function.isStrict = routine.isStrict();

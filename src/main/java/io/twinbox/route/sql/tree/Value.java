@@ -50,7 +50,13 @@ final class Value {
   boolean isStrict;
 
   /** Its words, if its statement has no tree. */
-  String spelling;
+  Words words;
+
+  /** Tells a constant from the others, including one such as CURRENT_DATE. */
+  String constant;
+
+  /** Whether this is a function that returns any number of rows. */
+  boolean isSet;
 
   Value condition;
 
@@ -93,6 +99,12 @@ final class Value {
     Value result = of(Kind.ONE_OF, this);
     result.condition = hasRows;
     return result;
+  }
+
+  static Value constant(Kind kind, String identity) {
+    Value constant = of(kind);
+    constant.constant = identity;
+    return constant;
   }
 
   Value asResult() {

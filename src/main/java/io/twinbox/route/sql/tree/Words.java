@@ -1,18 +1,13 @@
 package io.twinbox.route.sql.tree;
 
-import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toSet;
-
+import com.google.common.collect.Multimap;
+import com.google.common.collect.MultimapBuilder;
 import io.twinbox.files.SqlText;
 import io.twinbox.route.sql.tree.Analysis.Query;
 import io.twinbox.route.sql.tree.Catalog.Name;
 import io.twinbox.route.sql.tree.Catalog.Routine;
-import io.twinbox.route.sql.tree.Catalog.Table;
-import io.twinbox.route.sql.tree.Effects.Access;
 import io.twinbox.route.sql.tree.Effects.Action;
-import io.twinbox.route.sql.tree.Effects.Search;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,13 +33,21 @@ record Words(String sql, List<Word> words) {
   /** A query in WITH, from its name to its closing bracket. */
   record WithQuery(Word name, Words body, int end) {}
 
-  private static final Set<String> COMMANDS =
-      Set.of("select", "insert", "update", "delete", "merge");
+  static final Set<String> COMMANDS = Set.of("select", "insert", "update", "delete", "merge");
   private static final Set<String> CLAUSES =
       Set.of("from", "using", "where", "group", "order", "returning", "into");
   private static final Set<String> OWN_ROW =
       Set.of("return", "new", "old", "null", "coalesce", "(", ",", ")");
-  private static final Set<String> ENDS_OF_VALUE = Set.of(",", "and", "for", "into", "returning");
+
+  private static final Set<String> CONFLICTS =
+      Set.of(
+          "others",
+          "sqlstate",
+          "transaction_rollback",
+          "serialization_failure",
+          "integrity_constraint_violation",
+          "unique_violation",
+          "exclusion_violation");
 
   /** Splits SQL into its statements. */
   static List<Words> statements(String sql) {
@@ -72,16 +75,16 @@ record Words(String sql, List<Word> words) {
     return statements.stream().filter(it -> !it.isEmpty()).map(it -> new Words(sql, it)).toList();
   }
 
-  private String get(int i) {
+  String get(int i) {
     return i >= 0 && i < words.size() ? words.get(i).text() : "";
   }
 
-  private IntStream find(String word) {
+  IntStream find(String word) {
     return IntStream.range(0, words.size())
         .filter(i -> get(i).equals(word) && !get(i - 1).equals("."));
   }
 
-  private boolean has(String word) {
+  boolean has(String word) {
     return find(word).findAny().isPresent();
   }
 
@@ -106,12 +109,16 @@ record Words(String sql, List<Word> words) {
     return onlySelects() && has("from") && (mayCall || !has("("));
   }
 
+  boolean mayReturnRows() {
+    return has("returning") || Set.of("SELECT", "").contains(query("").command());
+  }
+
   boolean onlySelects() {
     return query("").command().equals("SELECT") && !mayChangeRows() && !has("delete");
   }
 
   private boolean isLockingClause(int i) {
-    return Set.of("for", "key").contains(get(i - 1));
+    return Set.of("for", "key").contains(get(i - 1)) && !get(i + 1).equals("in");
   }
 
   /**
@@ -189,78 +196,59 @@ record Words(String sql, List<Word> words) {
     effects.isOpaque |= has("execute") || (has("refresh") && has("view"));
     effects.excludesReaders |= Stream.of("lock", "truncate", "alter", "drop").anyMatch(this::has);
     effects.takesLock |=
-        has("lock")
+        find("lock").anyMatch(i -> Variables.BEFORE_STATEMENT.contains(get(i - 1)) && isName(i + 1))
             || IntStream.concat(find("update"), find("share")).anyMatch(this::isLockingClause);
+    effects.catchesConflicts |=
+        CONFLICTS.stream()
+            .anyMatch(it -> find(it).anyMatch(i -> Set.of("when", "or").contains(get(i - 1))));
+    if (effects.times.stream().anyMatch(this::has)) {
+      effects.times.addAll(Variables.assignedBy(this));
+    }
+    // A function runs after its arguments, and a write after all but its last clauses.
+    Multimap<Integer, Runnable> byEnd = MultimapBuilder.treeKeys().arrayListValues().build();
     for (int i = 0; i < words.size(); i++) {
       for (Action action : actions(i)) {
-        effects.accesses.add(access(action, catalog.table(name(i + 1))));
+        Name next = name(i + 1);
+        Words write = slice(i, endOfDepth(i, words.get(i).depth()));
+        byEnd.put(
+            action.writes() ? i + write.first("conflict", "returning") : i,
+            () -> new TableWords(write, catalog.table(next)).addTo(effects, action));
       }
       if (get(i + 1).equals("(")
           && isName(i)
           && !get(i - (get(i - 1).equals(".") ? 3 : 1)).equals("into")) {
-        catalog.routines(name(get(i - 1).equals(".") ? i - 2 : i)).forEach(effects::call);
+        Name called = name(get(i - 1).equals(".") ? i - 2 : i);
+        byEnd.put(
+            endOfDepth(i + 2, words.get(i).depth() + 1),
+            () -> catalog.routines(called).forEach(effects::call));
       }
       if (get(i).equals("'") && (get(0).equals("do") || has("execute"))) {
-        effects.calls.add(Routine.anonymous(string(words.get(i))));
+        effects.call(Routine.anonymous(string(words.get(i))));
       }
     }
+    byEnd.values().forEach(Runnable::run);
   }
 
-  private Access access(Action action, Table table) {
-    int where = find("where").findFirst().orElse(words.size());
-    int end = find("returning").findFirst().orElse(words.size());
-    Map<Integer, Value> fixed = new HashMap<>();
-    for (int i = where; i < end && !has("or"); i++) {
-      if (get(i + 1).equals("=") && words.get(i).depth() == words.get(where).depth()) {
-        Value value = valueAt(i + 2);
-        columns(table, IntStream.of(i)).forEach(column -> fixed.put(column, value));
-      }
+  Words slice(int from, int until) {
+    return new Words(sql, words.subList(from, until));
+  }
+
+  /** Returns the index of the next word with fewer brackets around it, or the number of words. */
+  private int endOfDepth(int from, int depth) {
+    int end = from;
+    while (end < words.size() && words.get(end).depth() >= depth) {
+      end++;
     }
-    Search search = new Search(columns(table, IntStream.range(where, end)), fixed);
-    return new Access(
-        action,
-        table,
-        action.writes() && !action.inserts() ? search : null,
-        action == Action.UPDATE ? columns(table, assigned()) : Access.ANY_COLUMN,
-        inserted(table));
+    return end;
   }
 
-  /** Returns the first row of an INSERT's VALUES, by the numbers of the columns. */
-  private Map<Integer, Value> inserted(Table table) {
-    int values = find("values").findFirst().orElse(words.size());
-    List<Integer> named = items(find("into").findFirst().orElse(0), values);
-    List<Integer> row = items(values, words.size());
-    Map<Integer, Value> inserted = new HashMap<>();
-    for (int i = 0; i < (named.isEmpty() ? row.size() : Math.min(named.size(), row.size())); i++) {
-      int column = named.isEmpty() ? i : table.columns().indexOf(unquoted(named.get(i)));
-      inserted.put(column + 1, valueAt(row.get(i)));
-    }
-    return inserted;
-  }
-
-  /** Returns where the items begin, in the first brackets between two words. */
-  private List<Integer> items(int from, int until) {
-    return IntStream.range(from, until)
-        .dropWhile(i -> !get(i - 1).equals("("))
-        .takeWhile(i -> words.get(i).depth() > words.get(from).depth())
-        .filter(i -> words.get(i).depth() == words.get(from).depth() + 1)
-        .filter(i -> Set.of("(", ",").contains(get(i - 1)))
-        .boxed()
-        .toList();
-  }
-
-  /** Returns an item of a list, or one side of a condition, which is known only by its spelling. */
-  private Value valueAt(int start) {
-    Value value = Value.unknown();
-    value.spelling =
-        words.stream()
-            .skip(start)
-            .takeWhile(it ->
-                it.depth() - (ENDS_OF_VALUE.contains(it.text()) ? 1 : 0)
-                    >= words.get(start).depth())
-            .map(it -> it.text().equals("'") ? sql.substring(it.start(), it.end()) : it.text())
-            .collect(joining(" "));
-    return value;
+  /** Returns the index of the first such word outside brackets, or else the number of words. */
+  int first(String... wanted) {
+    return Stream.of(wanted)
+        .flatMapToInt(this::find)
+        .filter(i -> words.get(i).depth() == words.getFirst().depth())
+        .min()
+        .orElse(words.size());
   }
 
   /** Returns whether a trigger may assign its row as a whole, or return another one. */
@@ -273,21 +261,6 @@ record Words(String sql, List<Word> words) {
             .map(Word::text)
             .dropWhile(it -> !it.equals("return"))
             .anyMatch(it -> !OWN_ROW.contains(it));
-  }
-
-  /** Returns the words that may be on the left side of an assignment, as in SET (a, b) = …. */
-  private IntStream assigned() {
-    return IntStream.range(0, words.size())
-        .filter(i -> Set.of("set", ",", "(").contains(get(i - 1)));
-  }
-
-  /** Returns the numbers of the table's columns that the words with these indexes may name. */
-  private Set<Integer> columns(Table table, IntStream indexes) {
-    return indexes
-        .filter(i -> !(get(i - 1).equals(".") && Set.of("new", "old").contains(get(i - 2))))
-        .mapToObj(i -> table.columns().indexOf(unquoted(i)) + 1)
-        .filter(number -> number > 0)
-        .collect(toSet());
   }
 
   /** Returns what the statement does to the table whose name follows this word. */
@@ -338,7 +311,7 @@ record Words(String sql, List<Word> words) {
     return false;
   }
 
-  private boolean isName(int i) {
+  boolean isName(int i) {
     return !get(i).isEmpty()
         && (Character.isLetter(get(i).charAt(0)) || "_\"".contains(get(i).substring(0, 1)));
   }
@@ -350,8 +323,14 @@ record Words(String sql, List<Word> words) {
         : new Name(null, null, unquoted(i));
   }
 
-  private String unquoted(int i) {
+  String unquoted(int i) {
     return get(i).replace("\"", "");
+  }
+
+  List<String> spelling() {
+    return words.stream()
+        .map(it -> it.text().equals("'") ? sql.substring(it.start(), it.end()) : it.text())
+        .toList();
   }
 
   private String string(Word literal) {
