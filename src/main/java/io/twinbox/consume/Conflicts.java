@@ -63,8 +63,10 @@ final class Conflicts {
     boolean isStuck = lost >= LOSSES_UNTIL_TABLES_ARE_LOCKED;
     if (isStuck) {
       warn(
-          "A message of {} keeps losing conflicts with your application or another consumer, so it locks their writes out of the tables {} for a moment. To avoid that, let the handler lock the rows that it reads, with FOR UPDATE",
-          handler.contestedTables());
+          "A message of {} keeps losing conflicts with your application or another consumer, so it briefly locks their writes out of the tables that it may lock: {}. To avoid that, read the rows with FOR UPDATE, so that the handler runs at READ COMMITTED",
+          handler.contestedTables().isEmpty()
+              ? "none"
+              : String.join(", ", handler.contestedTables()));
     }
     return new Turn(handler, lockKey, isAlone, isStuck && nanoTime.getAsLong() - peaceEnds >= 0);
   }
@@ -86,7 +88,7 @@ final class Conflicts {
       pressure = 0;
       slowTurns = SLOW_TURNS;
       warn(
-          "Many messages of {} lose conflicts, so they run one at a time until that ends. They probably change the same row, such as a counter. To be faster, let the handler lock the rows that it reads, with FOR UPDATE. The last error was: {}",
+          "Many messages of {} lose conflicts, so they run one at a time until that ends. They probably change the same row, such as a counter. To be faster, read with FOR UPDATE, so that the handler runs at READ COMMITTED. The last error was: {}",
           Causes.describe(failure));
     }
   }

@@ -37,7 +37,7 @@ public record RunMode(
           case ONE_AT_A_TIME ->
               "runs one message at a time, because %s. To run it concurrently, add `%s=TRANSACTION_READ_COMMITTED` to its topic.properties %s. Write TRANSACTION_SERIALIZABLE instead if it never has to see what it has waited for (docs/handlers.md#concurrent-messages)";
           case REFUSED ->
-              "has no safe isolation level, because %s. At SERIALIZABLE, it would miss what the lock has waited for, and at READ COMMITTED, it could overwrite another update. Read that table with FOR UPDATE. Or add `%s=TRANSACTION_READ_COMMITTED` to its topic.properties %s. Write TRANSACTION_SERIALIZABLE instead if it never has to see what it has waited for (docs/handlers.md#concurrent-messages)";
+              "has no safe isolation level, because %s. At SERIALIZABLE, it would miss what the lock has waited for, and at READ COMMITTED, it could act on a value that has changed since. Read that table with FOR UPDATE, or only its keys. Or add `%s=TRANSACTION_READ_COMMITTED` to its topic.properties %s. Write TRANSACTION_SERIALIZABLE instead if it never has to see what it has waited for (docs/handlers.md#concurrent-messages)";
         };
     if (!isNamed && handler.readsBesideLock()) {
       description +=

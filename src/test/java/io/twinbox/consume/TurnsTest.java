@@ -295,8 +295,7 @@ class TurnsTest extends TwinboxTest {
 
       awaitInvoices("true", 1);
     }
-    assertThat(log.getAll())
-        .containsOnlyOnce("locks their writes out of the tables [public.counter]");
+    assertThat(log.getAll()).containsOnlyOnce("the tables that it may lock: public.counter");
   }
 
   private void letOneAttemptPass() throws SQLException {

@@ -179,7 +179,7 @@ public final class Catalog {
    */
   Effects consequences(Access write) {
     Object[] arguments = {
-      write.table().oid(), write.action().events, write.updated().toArray(Integer[]::new)
+      write.table().oid(), write.action().events, write.columns().toArray(Integer[]::new)
     };
     Effects effects = new Effects();
     // The write itself is the row with no function.

@@ -35,7 +35,7 @@ public final class Concurrency {
    * One use of a table, and who makes it.
    *
    * @param failsWithoutRow whether the message fails if the search finds no row
-   * @param mayHaveLock whether this is in a function or trigger of a step in which one of those
+   * @param mayHaveLock whether this is in a function or trigger, and one of those of its statement
    *     asks for a lock
    */
   private record Use(
@@ -109,8 +109,17 @@ public final class Concurrency {
    */
   public void add(
       String place, SqlModel model, List<String> names, boolean mustChangeRows, Catalog catalog) {
-    model.statements.forEach(statement -> order.follow(statement.effects(), catalog));
-    List<Code> reached = model.reach(catalog);
+    for (Analysis statement : model.statements) {
+      order.follow(statement.effects(), catalog);
+      add(
+          place,
+          SqlModel.reach(statement, catalog),
+          new RowKeys(model.parameters, names),
+          mustChangeRows);
+    }
+  }
+
+  private void add(String place, List<Code> reached, RowKeys keys, boolean mustChangeRows) {
     boolean locksInside =
         reached.stream().anyMatch(it -> it.routine() != null && it.effects().takesLock);
     for (Code code : reached) {
@@ -134,7 +143,7 @@ public final class Concurrency {
                 access,
                 mustChangeRows && isDirect && access.action() == Action.UPDATE,
                 locksInside && !isDirect,
-                new RowKeys(model.parameters, names));
+                keys);
         if (access.table().isView()) {
           addUnknown(use.says("uses the view %s, whose tables are unknown"));
         }
@@ -195,15 +204,23 @@ public final class Concurrency {
     return uses.stream().flatMap(use -> problem.apply(use).stream()).findFirst();
   }
 
-  private Optional<String> mayOverwrite(Use use) {
-    Predicate<Use> mayFollow =
+  /** At SERIALIZABLE, a later write would fail if somebody else had changed the row since. */
+  private Optional<String> mayOverwrite(Use read) {
+    Set<Integer> values = read.access().valuesRead();
+    Predicate<Use> mayRelyOnThem =
         it ->
             it.action().changesRows()
-                && !it.mayHaveLock()
                 && !it.code().effects().excludesReaders
-                && !(it.isDirect() && isEarlier(it, use));
-    return use.action() == Action.READ && !use.mayHaveLock() && any(use, mayFollow)
-        ? Optional.of(use.says("reads %s without one, and the handler then changes that table"))
+                && !(isEarlier(it, read) && (it.isDirect() || read.isDirect()))
+                // A function that locks has its own view of the row, but may be handed a value.
+                && (!it.mayHaveLock()
+                    || it.action() == Action.DELETE
+                    || it.access().updatesAnyOf(values));
+    return read.action() == Action.READ
+            && !read.mayHaveLock()
+            && !values.isEmpty()
+            && any(read, mayRelyOnThem)
+        ? Optional.of(read.says("reads %s without one, before the handler changes that table"))
         : Optional.empty();
   }
 

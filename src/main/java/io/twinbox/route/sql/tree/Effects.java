@@ -10,6 +10,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** What a statement or a function reads, writes, locks and calls. */
 final class Effects {
@@ -62,21 +64,21 @@ final class Effects {
    * One use of a table.
    *
    * @param search null unless the statement searches for rows to lock, update or delete
-   * @param updated the numbers of the columns that it updates, or {@link #ANY_COLUMN}
+   * @param columns the numbers of the columns that it updates or reads, or {@link #ANY_COLUMN}
    * @param inserted the values of a new row's columns, as far as they are known
    */
   record Access(
       Action action,
       Table table,
       Search search,
-      Set<Integer> updated,
+      Set<Integer> columns,
       Map<Integer, Value> inserted) {
 
     static final Set<Integer> ANY_COLUMN = Set.of(0);
 
     Access {
-      if (!updated.isEmpty() && !updated.equals(ANY_COLUMN)) {
-        updated = Sets.union(updated, table.derivedColumns());
+      if (action.writes() && !columns.isEmpty() && !columns.equals(ANY_COLUMN)) {
+        columns = Sets.union(columns, table.derivedColumns());
       }
     }
 
@@ -88,11 +90,20 @@ final class Effects {
       return table.uniqueKeys().stream().anyMatch(search.fixed().keySet()::containsAll);
     }
 
-    boolean updatesAnyOf(Set<Integer> columns) {
+    /** Returns the columns that it reads, apart from keys, which only say which row is meant. */
+    Set<Integer> valuesRead() {
+      return IntStream.rangeClosed(1, table.columns().size())
+          .filter(it -> columns.contains(it) || columns.containsAll(ANY_COLUMN))
+          .filter(it -> table.uniqueKeys().stream().noneMatch(key -> key.contains(it)))
+          .boxed()
+          .collect(Collectors.toSet());
+    }
+
+    boolean updatesAnyOf(Set<Integer> others) {
       return (action == Action.UPDATE || action == Action.INSERT_OR_UPDATE)
-          && (updated.equals(ANY_COLUMN)
-              ? !columns.isEmpty()
-              : !Collections.disjoint(updated, columns));
+          && (columns.equals(ANY_COLUMN)
+              ? !others.isEmpty()
+              : !Collections.disjoint(columns, others));
     }
   }
 

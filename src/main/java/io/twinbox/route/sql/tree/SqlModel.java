@@ -164,10 +164,9 @@ public final class SqlModel {
     return Words.statements(sql).stream().allMatch(it -> it.isLookup(mayCall));
   }
 
-  /** Returns the statements' own effects, followed by those of everything that they set off. */
-  List<Code> reach(Catalog catalog) {
-    List<Code> reached = new ArrayList<>();
-    statements.forEach(statement -> reached.add(new Code(null, statement.effects())));
+  /** Returns a statement's own effects, followed by those of everything that it sets off. */
+  static List<Code> reach(Analysis statement, Catalog catalog) {
+    List<Code> reached = new ArrayList<>(List.of(new Code(null, statement.effects())));
     Set<Object> seen = new HashSet<>();
     for (int i = 0; i < reached.size(); i++) {
       Effects effects = reached.get(i).effects();
@@ -197,6 +196,10 @@ public final class SqlModel {
 
   /** Returns the functions, triggers and DO blocks that the SQL can run. */
   public List<Routine> routines(Catalog catalog) {
-    return reach(catalog).stream().flatMap(code -> Stream.ofNullable(code.routine())).toList();
+    return statements.stream()
+        .flatMap(statement -> reach(statement, catalog).stream())
+        .flatMap(code -> Stream.ofNullable(code.routine()))
+        .distinct()
+        .toList();
   }
 }

@@ -158,7 +158,10 @@ final class TableReader {
     if (isLocked) {
       add(Action.LOCK, table, search(query, table), List.of());
     } else {
-      add(isInPolicyOrRule ? Action.IMPLIED_READ : Action.READ, table, null, List.of());
+      addRead(
+          isInPolicyOrRule ? Action.IMPLIED_READ : Action.READ,
+          table,
+          values.columnsOf(table).keySet());
     }
   }
 
@@ -202,7 +205,7 @@ final class TableReader {
         effects.takesLock |= conflict.number("lockStrength") > 0;
         // With a lock, it has waited for the row and keeps it, as an upsert does.
         if (conflict.number("lockStrength") < FOR_NO_KEY_UPDATE) {
-          add(Action.READ, table, null, List.of());
+          addRead(Action.READ, table, Access.ANY_COLUMN);
         }
       }
     }
@@ -210,6 +213,10 @@ final class TableReader {
 
   private void add(Action action, Node table, Search search, List<Node> assignments) {
     effects.add(new Access(action, tableOf(table), search, columnsOf(assignments), Map.of()));
+  }
+
+  private void addRead(Action action, Node table, Set<Integer> columns) {
+    effects.add(new Access(action, tableOf(table), null, Set.copyOf(columns), Map.of()));
   }
 
   private Catalog.Table tableOf(Node table) {

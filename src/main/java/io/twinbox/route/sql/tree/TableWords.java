@@ -16,13 +16,20 @@ import java.util.stream.IntStream;
 /**
  * Finds out from the words of a statement which rows and columns of a table it uses.
  *
- * @param clause begins with the word before the table's name, and ends with its bracket
+ * @param clause for a write, it begins with the word before the table's name, and ends with its
+ *     bracket
  */
 record TableWords(Words clause, Table table) {
 
   private static final Set<String> ENDS_OF_VALUE = Set.of(",", "and", "for", "into", "returning");
 
-  void addTo(Effects effects, Action action) {
+  /** Returns a read of every column that these words may name. They are a whole statement here. */
+  Access read() {
+    Set<Integer> named = clause.has("*") ? Access.ANY_COLUMN : columns(IntStream.range(0, size()));
+    return new Access(Action.READ, table, null, named, Map.of());
+  }
+
+  void addWrite(Effects effects, Action action) {
     int where = clause.first("where");
     int end = Math.max(where, clause.first("returning"));
     boolean joins = clause.slice(1, where).first("from", "using") < where - 1;
@@ -43,7 +50,7 @@ record TableWords(Words clause, Table table) {
         new Access(
             action,
             table,
-            action.writes() && !action.inserts() ? search : null,
+            action.inserts() ? null : search,
             action == Action.UPDATE ? columns(assigned) : Access.ANY_COLUMN,
             inserted());
     if (comparesTime(access, effects.times)) {

@@ -6,6 +6,7 @@ import io.twinbox.files.SqlText;
 import io.twinbox.route.sql.tree.Analysis.Query;
 import io.twinbox.route.sql.tree.Catalog.Name;
 import io.twinbox.route.sql.tree.Catalog.Routine;
+import io.twinbox.route.sql.tree.Catalog.Table;
 import io.twinbox.route.sql.tree.Effects.Action;
 import java.util.ArrayList;
 import java.util.List;
@@ -208,11 +209,15 @@ record Words(String sql, List<Word> words) {
     Multimap<Integer, Runnable> byEnd = MultimapBuilder.treeKeys().arrayListValues().build();
     for (int i = 0; i < words.size(); i++) {
       for (Action action : actions(i)) {
-        Name next = name(i + 1);
-        Words write = slice(i, endOfDepth(i, words.get(i).depth()));
-        byEnd.put(
-            action.writes() ? i + write.first("conflict", "returning") : i,
-            () -> new TableWords(write, catalog.table(next)).addTo(effects, action));
+        Table table = catalog.table(name(i + 1));
+        if (action.writes()) {
+          Words write = slice(i, endOfDepth(i, words.get(i).depth()));
+          byEnd.put(
+              i + write.first("conflict", "returning"),
+              () -> new TableWords(write, table).addWrite(effects, action));
+        } else {
+          byEnd.put(i, () -> effects.add(new TableWords(this, table).read()));
+        }
       }
       if (get(i + 1).equals("(")
           && isName(i)

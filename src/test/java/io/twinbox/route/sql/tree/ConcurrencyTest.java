@@ -216,7 +216,13 @@ class ConcurrencyTest {
       delimiter = '|',
       textBlock =
           """
-          ONE_AT_A_TIME  | TABLE account; SELECT lock_and_debit(1)
+          ONE_AT_A_TIME  | SELECT id, is_open FROM account WHERE owner = ?; SELECT lock_and_debit(?)
+          ONE_AT_A_TIME  | SELECT id FROM funds WHERE id = ?; SELECT take_lock(); UPDATE account SET owner = 1 WHERE id = ?
+          REFUSED        | SELECT balance FROM funds WHERE id = ?; SELECT lock_and_debit(?)
+          REFUSED        | SELECT lock_and_debit(balance) FROM account
+          REFUSED        | SELECT lock_and_debit(id) FROM account WHERE balance > 0
+          REFUSED        | SELECT to_json(a) FROM account AS a; SELECT lock_and_debit(?)
+          REFUSED        | SELECT is_open FROM account; UPDATE account SET owner = 1; SELECT take_lock()
           ONE_AT_A_TIME  | SELECT lock_and_debit(1); UPDATE account SET owner = 1 WHERE id = 1; TABLE account
           ONE_AT_A_TIME  | SELECT FROM account FOR UPDATE; TABLE account; UPDATE account SET owner = 1; SELECT lock_and_debit(1)
           READ_COMMITTED | TABLE "order"; SELECT take_lock(); INSERT INTO audit VALUES (1)
