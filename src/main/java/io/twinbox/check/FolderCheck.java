@@ -14,7 +14,6 @@ import io.twinbox.route.ConsumerFolder;
 import io.twinbox.route.RunMode;
 import io.twinbox.route.Statement;
 import io.twinbox.route.UnsetSettings;
-import io.twinbox.route.sql.tree.Concurrency.Mode;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -146,11 +145,6 @@ public final class FolderCheck implements TopicCheck.Listener {
     routes.sharedProvider(settings).ifPresent(mistakes::add);
     statements.addAll(routes.statements());
     runMode = routes.sql().map(sql -> routes.runMode(sql, settings));
-    if (runMode.isPresent() && runMode.get().mode() == Mode.REFUSED) {
-      String handler = dir.resolve("handle.camel.yaml").toString();
-      mistakes.add(new Finding(handler, 0, "the handler " + runMode.get().description(), ""));
-      runMode = Optional.empty();
-    }
   }
 
   /** Returns how the handler runs, if {@link #mistakes} has read its SQL. */

@@ -51,6 +51,7 @@ public final class Rules {
           new UnsafeCopy(),
           new UnsafeStatement(),
           new UncheckedWrite(),
+          new UnsafeIsolation(),
           new StopInLoop(),
           new MessageAsCode(),
           new MisleadingExpression(),

@@ -63,7 +63,7 @@ final class Conflicts {
     boolean isStuck = lost >= LOSSES_UNTIL_TABLES_ARE_LOCKED;
     if (isStuck) {
       warn(
-          "A message of {} keeps losing conflicts with your application or another consumer, so it briefly locks their writes out of the tables that it may lock: {}. To avoid that, read the rows with FOR UPDATE, so that the handler runs at READ COMMITTED",
+          "A message of {} keeps losing conflicts with your application or another consumer, so it briefly locks their writes out of the tables that it may lock: {}. A transaction that stays open on them prevents that, and the message then keeps losing. To end this, read the rows with FOR UPDATE, so that the handler runs at READ COMMITTED",
           handler.contestedTables().isEmpty()
               ? "none"
               : String.join(", ", handler.contestedTables()));

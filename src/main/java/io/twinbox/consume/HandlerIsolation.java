@@ -61,7 +61,7 @@ class HandlerIsolation {
 
   /** Returns the last decision in words, or null before the first. */
   String describe() {
-    return decision == null ? null : "The handler %s.".formatted(decision.mode.description());
+    return decision == null ? null : "The handler %s.".formatted(decision.mode.summary());
   }
 
   private boolean isCurrent() {
@@ -79,7 +79,8 @@ class HandlerIsolation {
 
   synchronized RunMode decide(ConsumerFolder of, HandlerSql sql) throws SQLException {
     RunMode mode = of.runMode(sql, settings);
-    if (decision == null || !decision.mode.description().equals(mode.description())) {
+    if (mode.mode() != Mode.REFUSED
+        && (decision == null || !decision.mode.description().equals(mode.description()))) {
       log.info(
           "The handler of {} {}.", settings.getProperty("twinbox.consumer"), mode.description());
     }

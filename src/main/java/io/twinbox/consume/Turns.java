@@ -32,6 +32,9 @@ class Turns {
 
   private static final String HOLDERS = SqlResources.read("sql/consume/turn-holders.sql");
 
+  /** The turn of this thread's transaction, until its opening has been sent. */
+  private static final ThreadLocal<Turn> UNOPENED = new ThreadLocal<>();
+
   private final HandlerIsolation isolation;
   private final Conflicts conflicts;
   private final LockWaits lockWaits;
@@ -41,8 +44,6 @@ class Turns {
 
   /** Of the messages that run alone, only the next one waits in the database. */
   private final ReentrantLock next = new ReentrantLock(true);
-
-  private final ThreadLocal<Turn> unopened = new ThreadLocal<>();
 
   Turns(
       HandlerIsolation isolation,
@@ -100,7 +101,7 @@ class Turns {
       Thread.currentThread().interrupt();
       throw stopped();
     }
-    unopened.set(turn);
+    UNOPENED.set(turn);
     Runnable restore = GuardedTransactionManager.use(turn);
     return () -> {
       restore.run();
@@ -114,7 +115,7 @@ class Turns {
   }
 
   private void letNextWait() {
-    unopened.remove();
+    UNOPENED.remove();
     if (next.isHeldByCurrentThread()) {
       next.unlock();
     }
@@ -138,7 +139,7 @@ class Turns {
    * @param first runs the given statements, followed by its own
    */
   <T> T open(Delivery delivery, Function<List<String>, T> first) {
-    Turn turn = unopened.get();
+    Turn turn = UNOPENED.get();
     if (turn == null) {
       return first.apply(List.of());
     }

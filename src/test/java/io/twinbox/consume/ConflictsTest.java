@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 class ConflictsTest {
 
   private static final RunMode HANDLER =
-      new RunMode(Mode.SERIALIZABLE, "", List.of(), false, List.of("account"));
-  private static final SQLException CONFLICT = new SQLException("conflict", "40001");
+      new RunMode(Mode.SERIALIZABLE, "", "", List.of(), false, List.of("account"));
 
+  private final SQLException conflict = new SQLException("conflict", "40001");
   private long nanoTime;
   private final Conflicts conflicts = new Conflicts("ledger", () -> nanoTime);
 
@@ -25,7 +25,7 @@ class ConflictsTest {
     return IntStream.range(0, 1000)
         .filter(i -> {
           Turn turn = conflicts.turnFor(HANDLER, "key-" + i);
-          conflicts.count(turn, "key-" + i, !turn.isAlone() && loses.test(i) ? CONFLICT : null);
+          conflicts.count(turn, "key-" + i, !turn.isAlone() && loses.test(i) ? conflict : null);
           return turn.isAlone();
         })
         .count();
@@ -44,7 +44,7 @@ class ConflictsTest {
   @Test
   void tablesAreLockedAgainSomeTimeAfterThatHasTimedOut() {
     for (int i = 0; i < 6; i++) {
-      conflicts.count(conflicts.turnFor(HANDLER, "key"), "key", CONFLICT);
+      conflicts.count(conflicts.turnFor(HANDLER, "key"), "key", conflict);
     }
     assertThat(conflicts.turnFor(HANDLER, "key").locksTables()).isTrue();
 

@@ -165,17 +165,18 @@ public class ReadThenWriteTest extends TwinboxTest {
         %s
         """
             .formatted(handler == Handler.BEAN ? BEANS : "", handler.steps.indent(6)));
-    if (handler == Handler.TRIGGER) {
-      addTrigger();
-    } else if (handler == Handler.TRIGGER_AFTER_INSERT) {
-      jdbc.execute(
-          """
-          ALTER TABLE account ADD PRIMARY KEY (id);
-          ALTER TABLE entry ADD FOREIGN KEY (account) REFERENCES account;
-          CREATE TRIGGER add_up AFTER INSERT ON entry FOR EACH ROW WHEN (NEW.balance IS NULL) EXECUTE FUNCTION add_up()
-          """);
-    } else if (handler == Handler.NEWEST_ENTRY) {
-      jdbc.execute("INSERT INTO entry SELECT NULL, id, 0, balance FROM account");
+    switch (handler) {
+      case TRIGGER -> addTrigger();
+      case TRIGGER_AFTER_INSERT ->
+          jdbc.execute(
+              """
+              ALTER TABLE account ADD PRIMARY KEY (id);
+              ALTER TABLE entry ADD FOREIGN KEY (account) REFERENCES account;
+              CREATE TRIGGER add_up AFTER INSERT ON entry FOR EACH ROW WHEN (NEW.balance IS NULL) EXECUTE FUNCTION add_up()
+              """);
+      case NEWEST_ENTRY ->
+          jdbc.execute("INSERT INTO entry SELECT NULL, id, 0, balance FROM account");
+      default -> {}
     }
   }
 

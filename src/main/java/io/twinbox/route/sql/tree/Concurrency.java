@@ -7,6 +7,7 @@ import io.twinbox.route.sql.tree.Effects.Search;
 import io.twinbox.route.sql.tree.SqlModel.Code;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -52,13 +53,14 @@ public final class Concurrency {
 
     /** Returns whether an earlier statement has inserted the rows that this searches for by key. */
     boolean searchesRowsOf(Use insert) {
+      Map<Integer, Value> inserted = insert.access.inserted();
       // A variable means the same only within one function, and one statement has one snapshot.
       return code.equals(insert.code) != isDirect()
           && hasKey(key ->
               key.stream()
                   .allMatch(it ->
-                      insert.access.inserted().get(it) instanceof Value inserted
-                          && keys.isAmong(wanted(it), insert.keys, inserted)));
+                      inserted.containsKey(it)
+                          && keys.isAmong(wanted(it), insert.keys, inserted.get(it))));
     }
 
     private boolean hasKey(Predicate<Set<Integer>> test) {

@@ -63,7 +63,7 @@ final class Effects {
   /**
    * One use of a table.
    *
-   * @param search null unless the statement searches for rows to lock, update or delete
+   * @param search null for an insert, and for a read that has a tree
    * @param columns the numbers of the columns that it updates or reads, or {@link #ANY_COLUMN}
    * @param inserted the values of a new row's columns, as far as they are known
    */

@@ -1,9 +1,9 @@
 package io.twinbox.route.sql.tree;
 
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Says what the key of a row is made of, so that the keys of two statements can be compared.
@@ -28,8 +28,7 @@ record RowKeys(List<Value> parameters, List<String> names) {
     if (key.words != null || others.words != null) {
       return key.words != null
           && others.words != null
-          && key.words.sql().equals(others.words.sql())
-          && Variables.isRepeated(others.words, key.words);
+          && Variables.isRepeated(others.words, key.words, false);
     }
     Set<Object> wanted = alternatives(key);
     return !wanted.contains(MANY) && other.alternatives(others).containsAll(wanted);
@@ -52,7 +51,7 @@ record RowKeys(List<Value> parameters, List<String> names) {
           default -> false;
         };
     if (passesOn && !inputs.isEmpty()) {
-      return inputs.stream().collect(HashSet::new, Set::addAll, Set::addAll);
+      return inputs.stream().flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
     }
     // A subquery has one value, whatever it is made of. So has an unknown function.
     if (value.condition == null

@@ -16,20 +16,23 @@ import java.util.stream.IntStream;
 /**
  * Finds out from the words of a statement which rows and columns of a table it uses.
  *
- * @param clause for a write, it begins with the word before the table's name, and ends with its
- *     bracket
+ * @param clause begins with the word before the table's name, and ends with its bracket
  */
 record TableWords(Words clause, Table table) {
 
   private static final Set<String> ENDS_OF_VALUE = Set.of(",", "and", "for", "into", "returning");
 
-  /** Returns a read of every column that these words may name. They are a whole statement here. */
-  Access read() {
-    Set<Integer> named = clause.has("*") ? Access.ANY_COLUMN : columns(IntStream.range(0, size()));
-    return new Access(Action.READ, table, null, named, Map.of());
+  /** Returns a read of every column that the whole statement may name. */
+  Access read(Words statement) {
+    Set<Integer> named =
+        statement.has("*")
+            ? Access.ANY_COLUMN
+            : new TableWords(statement, table)
+                .columns(IntStream.range(0, statement.words().size()));
+    return new Access(Action.READ, table, search(), named, Map.of());
   }
 
-  void addWrite(Effects effects, Action action) {
+  private Search search() {
     int where = clause.first("where");
     int end = Math.max(where, clause.first("returning"));
     boolean joins = clause.slice(1, where).first("from", "using") < where - 1;
@@ -42,15 +45,19 @@ record TableWords(Words clause, Table table) {
         columns(IntStream.of(i)).forEach(column -> fixed.put(column, value));
       }
     }
+    return new Search(columns(IntStream.range(where, end)), fixed);
+  }
+
+  void addWrite(Effects effects, Action action) {
     // These may be on the left side of an assignment, as in SET (a, b) = ….
     IntStream assigned =
-        IntStream.range(0, where).filter(i -> Set.of("set", ",", "(").contains(get(i - 1)));
-    Search search = new Search(columns(IntStream.range(where, end)), fixed);
+        IntStream.range(0, clause.first("where"))
+            .filter(i -> Set.of("set", ",", "(").contains(get(i - 1)));
     Access access =
         new Access(
             action,
             table,
-            action.inserts() ? null : search,
+            action.inserts() ? null : search(),
             action == Action.UPDATE ? columns(assigned) : Access.ANY_COLUMN,
             inserted());
     if (comparesTime(access, effects.times)) {

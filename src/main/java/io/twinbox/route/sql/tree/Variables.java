@@ -54,22 +54,30 @@ final class Variables {
     return names;
   }
 
-  /** Returns whether a later value is sure to be one that an INSERT has used before it. */
-  static boolean isRepeated(Words inserted, Words later) {
+  /**
+   * Returns whether a later value is sure to be one that an earlier statement has used.
+   *
+   * @param always whether the later statement also has to follow on every path
+   */
+  static boolean isRepeated(Words earlier, Words later, boolean always) {
     List<String> names = later.spelling();
-    if (names.isEmpty() || !names.equals(inserted.spelling())) {
+    if (names.isEmpty()
+        || !names.equals(earlier.spelling())
+        || !later.sql().equals(earlier.sql())) {
       return false;
     }
-    int from = inserted.words().getFirst().start();
+    int from = earlier.words().getFirst().start();
     int until = Math.max(from, later.words().getFirst().start());
-    List<Words> statements = Words.statements("INSERT (" + later.sql().substring(from, until));
+    String opening = "SELECT " + "(".repeat(Math.max(0, earlier.words().getFirst().depth()));
+    List<Words> statements = Words.statements(opening + later.sql().substring(from, until));
     Deque<String> blocks = new ArrayDeque<>();
     for (Words statement : statements) {
       for (int i = 0; i < statement.words().size(); i++) {
         String word = statement.get(i);
         boolean endsBranch =
             Set.of("else", "elsif", "elseif", "exception", "when", "end").contains(word);
-        if (endsBranch && blocks.isEmpty()) {
+        if ((endsBranch && blocks.isEmpty())
+            || (always && Set.of("return", "exit", "continue").contains(word))) {
           return false;
         } else if (word.equals("end")) {
           blocks.pop();
@@ -81,7 +89,7 @@ final class Variables {
     }
     // One statement does not see the row that it has waited for. A loop can change a name later.
     return statements.size() > 1
-        && !blocks.contains("loop")
+        && (always ? blocks.stream().allMatch("begin"::equals) : !blocks.contains("loop"))
         && statements.stream().allMatch(it -> Collections.disjoint(assignedBy(it), names));
   }
 }

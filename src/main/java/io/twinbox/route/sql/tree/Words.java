@@ -6,7 +6,6 @@ import io.twinbox.files.SqlText;
 import io.twinbox.route.sql.tree.Analysis.Query;
 import io.twinbox.route.sql.tree.Catalog.Name;
 import io.twinbox.route.sql.tree.Catalog.Routine;
-import io.twinbox.route.sql.tree.Catalog.Table;
 import io.twinbox.route.sql.tree.Effects.Action;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,14 +208,12 @@ record Words(String sql, List<Word> words) {
     Multimap<Integer, Runnable> byEnd = MultimapBuilder.treeKeys().arrayListValues().build();
     for (int i = 0; i < words.size(); i++) {
       for (Action action : actions(i)) {
-        Table table = catalog.table(name(i + 1));
+        Words clause = slice(i, endOfDepth(i, words.get(i).depth()));
+        TableWords use = new TableWords(clause, catalog.table(name(i + 1)));
         if (action.writes()) {
-          Words write = slice(i, endOfDepth(i, words.get(i).depth()));
-          byEnd.put(
-              i + write.first("conflict", "returning"),
-              () -> new TableWords(write, table).addWrite(effects, action));
+          byEnd.put(i + clause.first("conflict", "returning"), () -> use.addWrite(effects, action));
         } else {
-          byEnd.put(i, () -> effects.add(new TableWords(this, table).read()));
+          byEnd.put(i, () -> effects.add(use.read(this)));
         }
       }
       if (get(i + 1).equals("(")

@@ -2,6 +2,7 @@ package io.twinbox.route.sql.tree;
 
 import io.twinbox.route.sql.tree.Catalog.Routine;
 import io.twinbox.route.sql.tree.Effects.Access;
+import io.twinbox.route.sql.tree.Effects.Action;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +32,8 @@ final class WriteOrder {
       } else if (step instanceof Access access && access.table().oid() != 0) {
         if (access.action().reads() && !hasWritten) {
           readFirst.add(access.table().family());
-        } else if (hasWritten && (access.action().reads() || mayMissRows(access))) {
+        } else if (hasWritten
+            && (access.action().reads() ? !isWrittenBack(access, effects) : mayMissRows(access))) {
           lateRead = access.table().name();
         }
         if (access.action().writes()) {
@@ -45,7 +47,27 @@ final class WriteOrder {
   private boolean mayMissRows(Access access) {
     return access.search() != null
         && !readFirst.contains(access.table().family())
-        && !(access.searchesByKey()
-            && access.table().uniqueKeys().contains(access.search().filters()));
+        && !hasOnlyKey(access);
+  }
+
+  private static boolean hasOnlyKey(Access access) {
+    return access.search() != null
+        && access.searchesByKey()
+        && access.table().uniqueKeys().contains(access.search().filters());
+  }
+
+  /** Returns whether the function goes on to update the row, which fails if it has changed. */
+  private static boolean isWrittenBack(Access read, Effects function) {
+    return hasOnlyKey(read)
+        && function.accesses.stream()
+            .filter(it -> it.action() == Action.UPDATE && it.table().equals(read.table()))
+            .filter(it -> hasOnlyKey(it) && it.search().filters().equals(read.search().filters()))
+            .anyMatch(update ->
+                read.search().fixed().entrySet().stream()
+                    .allMatch(key ->
+                        Variables.isRepeated(
+                            key.getValue().words,
+                            update.search().fixed().get(key.getKey()).words,
+                            true)));
   }
 }

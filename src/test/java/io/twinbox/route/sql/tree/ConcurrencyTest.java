@@ -84,10 +84,11 @@ class ConcurrencyTest {
           UPDATE account SET balance = n - 1 WHERE id = which;
           RETURN n;
         END $$;
+        CREATE FUNCTION add_up(int) RETURNS int LANGUAGE sql AS 'INSERT INTO entry (balance) SELECT sum(balance) FROM entry RETURNING balance';
         CREATE FUNCTION take_lock() RETURNS void LANGUAGE sql AS 'SELECT pg_advisory_xact_lock(1)';
         CREATE FUNCTION lock_and_debit(int) RETURNS int LANGUAGE sql AS 'SELECT take_lock(); SELECT debit($1)';
         CREATE TABLE payment (id int);
-        CREATE FUNCTION pay() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM debit(new.id); RETURN new; END';
+        CREATE FUNCTION pay() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM add_up(new.id); RETURN new; END';
         CREATE TRIGGER pay BEFORE INSERT ON payment FOR EACH ROW EXECUTE FUNCTION pay()
         """);
     session = database.getConnection();
@@ -176,10 +177,10 @@ class ConcurrencyTest {
         "INSERT INTO account VALUES (?a) ON CONFLICT DO NOTHING; SELECT FROM account WHERE id IN (?a, ?b) FOR UPDATE",
         "WITH new AS (INSERT INTO account VALUES (?a) ON CONFLICT DO NOTHING) SELECT FROM account WHERE id = ?a FOR UPDATE",
         "INSERT INTO audit VALUES (1); INSERT INTO room VALUES (1)",
-        "SELECT outbox_put('a', '{}', event_key => 'a'); SELECT debit(1)",
-        "WITH paid AS (INSERT INTO audit VALUES (1) RETURNING 1 AS id) SELECT debit(id) FROM paid",
-        "INSERT INTO audit VALUES (1) RETURNING debit(1)",
-        "SELECT debit(1); SELECT debit(2)",
+        "SELECT outbox_put('a', '{}', event_key => 'a'); SELECT add_up(1)",
+        "WITH paid AS (INSERT INTO audit VALUES (1) RETURNING 1 AS id) SELECT add_up(id) FROM paid",
+        "INSERT INTO audit VALUES (1) RETURNING add_up(1)",
+        "SELECT add_up(1); SELECT add_up(2)",
         "SELECT lock_and_debit(1)"
       })
   void aLockThatMayCoverTooLittleOrAReadAfterAWriteMeansOneMessageAtATime(String handler)
@@ -198,7 +199,8 @@ class ConcurrencyTest {
         "INSERT INTO account VALUES (?a) ON CONFLICT DO NOTHING; UPDATE account SET balance = 1 WHERE id = ?b -- allowNoRows",
         "INSERT INTO room VALUES (1); INSERT INTO audit VALUES (1)",
         "SELECT debit(?); SELECT outbox_put('a', '{}', event_key => 'a')",
-        "INSERT INTO audit VALUES (debit(1)) RETURNING what",
+        "INSERT INTO audit VALUES (add_up(1)) RETURNING what",
+        "INSERT INTO audit VALUES (1); SELECT debit(1); SELECT debit(2)",
         "INSERT INTO payment VALUES (1)",
         "UPDATE account SET balance = balance - 1 WHERE id = ANY (?) AND balance > 0",
         "UPDATE account SET balance = balance - 1 WHERE id IN (?a, ?b) AND balance > 0",
@@ -257,6 +259,9 @@ class ConcurrencyTest {
           ONE_AT_A_TIME  | n := (SELECT balance FROM funds); UPDATE account SET balance = n
           ONE_AT_A_TIME  | INSERT INTO entry VALUES (1); UPDATE account SET balance = (SELECT sum(balance) FROM entry) WHERE id = 1
           ONE_AT_A_TIME  | INSERT INTO audit VALUES (1); UPDATE account SET is_open = false WHERE is_open
+          ONE_AT_A_TIME  | DELETE FROM audit; SELECT balance INTO n FROM account WHERE id = 1; UPDATE account SET balance = n WHERE id = 2
+          ONE_AT_A_TIME  | DELETE FROM audit; SELECT balance INTO n FROM account WHERE id = 1; IF n > 0 THEN UPDATE account SET balance = 0 WHERE id = 1; END IF
+          ONE_AT_A_TIME  | DELETE FROM audit; SELECT balance INTO n FROM account WHERE id = 1; IF n < 0 THEN RETURN; END IF; UPDATE account SET balance = 0 WHERE id = 1
           ONE_AT_A_TIME  | LOCK TABLE audit; PERFORM debit(1)
           ONE_AT_A_TIME  | n := debit(1); EXCEPTION WHEN division_by_zero OR unique_violation THEN NULL
           ONE_AT_A_TIME  | EXECUTE 'SELECT ' || n
@@ -418,7 +423,7 @@ class ConcurrencyTest {
           setHeader: {name: CamelSqlQuery, constant: a}    |                | one message at a time, because the header
           to: 'class:java.lang.Object?method=hashCode'     |                | transaction-isolation=TRANSACTION_READ_COMMITTED
           to: 'sql:SELECT lock_and_debit(1)'               |                | by a sequence or clock_timestamp()
-          to: 'sql:SELECT lock_and_debit(id) FROM account' |                | Stop this consumer's processes of 0.13.0 first
+          to: 'sql:SELECT lock_and_debit(id) FROM account' |                | 0.13.0, which runs it at SERIALIZABLE, stop that version first
           to: 'sql:TABLE account', to: 'sql:SELECT debit(1)', to: 'sql:SELECT take_lock()' | | handle.camel.yaml: the handler has no safe isolation level
           to: 'sql:TABLE account', to: 'sql:SELECT debit(1)', to: 'sql:SELECT take_lock()' | SERIALIZABLE | concurrently at SERIALIZABLE
           setBody: {simple: '${bean:dataSource.unwrap}'} |                | one message at a time
