@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.apache.camel.Exchange;
-import org.apache.camel.model.ProcessorDefinitionHelper;
 import org.apache.camel.spi.InterceptStrategy;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
@@ -61,16 +60,10 @@ class Turns {
 
   @Bean
   static InterceptStrategy applyInTurn(ObjectProvider<Turns> turns) {
-    return (camel, step, target, next) -> {
-      if ("attempt-apply".equals(step.getId())) {
-        return new WatchedStep(target, turns.getObject()::beforeApply);
-      }
-      // A step that a copy of the route has added may run SQL before the key is taken.
-      return "apply".equals(ProcessorDefinitionHelper.getRouteId(step))
-              && !List.of("apply-transaction", "apply-once", "apply-handle").contains(step.getId())
-          ? WatchedStep.before(target, turns.getObject()::openNow)
-          : target;
-    };
+    return (camel, step, target, next) ->
+        "attempt-apply".equals(step.getId())
+            ? new WatchedStep(target, turns.getObject()::beforeApply)
+            : target;
   }
 
   private Runnable beforeApply(Exchange exchange) {
@@ -121,19 +114,9 @@ class Turns {
     }
   }
 
-  private void openNow(Exchange exchange) {
-    open(
-        Delivery.of(exchange),
-        opening -> {
-          if (!opening.isEmpty()) {
-            jdbc.execute(String.join(";", opening));
-          }
-          return null;
-        });
-  }
-
   /**
-   * Waits for the turn, and runs a transaction's first statement in the same round trip.
+   * Waits for the turn, and runs a transaction's first statement in the same round trip. That is
+   * the one that takes the key, because no copy of the route may run SQL before it.
    *
    * @param delivery null for a batch
    * @param first runs the given statements, followed by its own
