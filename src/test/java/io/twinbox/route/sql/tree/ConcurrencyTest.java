@@ -350,7 +350,7 @@ class ConcurrencyTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'',                SERIALIZABLE,   ONE_AT_A_TIME",
+    "'',                SERIALIZABLE,   SERIALIZABLE",
     "FOR KEY SHARE,     ONE_AT_A_TIME,  ONE_AT_A_TIME",
     "FOR SHARE,         ONE_AT_A_TIME,  ONE_AT_A_TIME",
     "FOR NO KEY UPDATE, READ_COMMITTED, READ_COMMITTED",
